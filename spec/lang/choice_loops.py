@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import ast
 import inspect
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
@@ -88,20 +88,23 @@ def list_called_methods(code: ast.AST) -> list[str] | None:
     return found
 
 
-@lru_cache(maxsize=1024)
 def are_pure(cls: type, methods: tuple[str, ...]) -> bool:
     """Return whether the text of some methods of a class shows that they change nothing."""
     work = list(methods)
     for name in work:  # the list grows during iteration
         method = getattr(cls, name, None)
-        try:
-            more = list_called_methods(method_ast(method)) if inspect.isfunction(method) else None
-        except SpecError:  # it has no source
-            return False
-        if more is None:
+        if (more := _list_calls_of(method) if inspect.isfunction(method) else None) is None:
             return False
         work += [x for x in dict.fromkeys(more) if x not in work]
     return True
+
+
+@lru_cache(maxsize=1024)
+def _list_calls_of(method: Callable[..., object]) -> list[str] | None:
+    try:
+        return list_called_methods(method_ast(method))
+    except SpecError:  # it has no source
+        return None
 
 
 def _list_stores(nodes: Iterable[ast.AST]) -> list[str]:
@@ -159,7 +162,7 @@ def _match_filtered(loop: ast.For) -> ChoiceLoop | None:
     return None if loop.orelse else _match_assignments(loop, clauses, own, known, block)
 
 
-def _read(name: str, loop: ast.For) -> ast.expr:
+def _read(name: str, loop: ast.For) -> ast.Name:
     return locate(ast.Name(name, ast.Load()), loop.target)
 
 
@@ -242,10 +245,10 @@ def determines_round(key: ast.expr, clauses: list[ast.comprehension]) -> bool:
                 ast.Call(ast.Attribute(_, "items"))
                 | ast.Call(ast.Name("list"), [ast.Call(ast.Attribute(_, "items"))])
             ):
-                pass
-            case own, _:
-                pass
-        if not parts.issuperset(_list_stores([own])):
+                names = _list_stores([own])
+            case _:
+                names = _list_stores([each.target])
+        if not parts.issuperset(names):
             return False
     return True
 

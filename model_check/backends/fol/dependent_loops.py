@@ -4,11 +4,10 @@
 transformation         what it does
 =====================  ========================================================================
 inner summaries        a nested loop that counts or searches becomes an expression
-counted ``while``      a ``while`` that moves a counter until it breaks becomes a ``for``
 index-set splitting    the first round that breaks is taken out, and the loop ends before it
 prefix values          each round computes a variable anew, from the rounds before it
 entry by entry         a merge into a dict becomes a search for each key (:mod:`.entry_loops`)
-closed forms           counters and queues become terms in the round (:mod:`.loop_counters`)
+closed forms           counters and queues, also of a ``while`` (:mod:`.loop_counters`)
 private entries        each round changes its own entry or item (:mod:`.own_entries`)
 single trigger         the one round of a batch that completes a quorum is taken out
 =====================  ========================================================================
@@ -22,7 +21,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
-from functools import reduce
 
 from ...ir import nodes as n
 from ...ir import walk
@@ -32,7 +30,7 @@ from .assertions import Problem, fail
 from .entry_loops import change_entry_by_entry
 from .lists import elements_of
 from .loop_counters import bound_while, count_list_changes, remove_counters
-from .loop_rewriting import FALSE, TRUE, gaps_to_limits
+from .loop_rewriting import FALSE, TRUE
 from .loop_summaries import (
     list_sources,
     move_to,
@@ -50,11 +48,9 @@ from .loop_variables import (
     carried_variables,
     flag_of,
     is_while,
-    linear_form,
     list_targets,
     number,
     reads,
-    substitute_in_block,
     target_of,
 )
 from .own_entries import privatise_entries, require_distinct_keys
@@ -90,7 +86,7 @@ def rewrite_dependent_loop(s: n.Loop, outer: Collection[str]) -> Iterator[Block]
         _append_by_comprehension,
     ]
     if is_while(s) and flag_of(s, variables):
-        steps = [_count_while, count_list_changes, bound_while]
+        steps = [count_list_changes, bound_while]
     else:
         if _has_ascending_variable(s):
             steps += (_split_at_break, _use_prefix_values, _split_at_trigger)
@@ -162,68 +158,6 @@ def _replace_blocks(body: Block, is_meant: Callable[[Block], bool], new: Block) 
         else s
         for s in body
     )
-
-
-# ------------------------------------------------------------------------------ counted `while`
-def _count_while(s: n.Loop, variables: Variables) -> Block | None:
-    """Each path through the body must end in a ``break``, or in the same step of the counter."""
-    match flag_of(s, variables):
-        case flag, (n.Branch(test, body, (stop,)),) if stop == n.Let(flag.name, FALSE):
-            ends = {*_list_last_statements(body)} - {stop}
-        case _:
-            return None
-    move = ends.pop() if len(ends) == 1 else None
-    if not isinstance(move, n.Let | n.Assign) or move.value.sort != INT:
-        return None
-    if (counter := variables.get(target_of(move) or "")) is None:
-        return None
-    step, at = linear_form(n.Sub(move.value, counter)), s.span
-    changing = list_targets(_replace_blocks(body, lambda x: x[-1:] == (stop,), ()))
-    tests = test.parts if isinstance(test, n.And) else (test,)
-    moving = {name: x for name, x in variables.items() if name in changing}
-    gaps = [*gaps_to_limits(tests, counter, step[ONE], moving)] if step.keys() == {ONE} else []
-    if tests[len(gaps) :]:
-        body = (n.Branch(n.And(tests[len(gaps) :]), body, (stop,)),)
-    if not gaps or reads(counter) & list_targets(body := _without_last(move, body)):
-        return None
-    i, first, rounds = (n.Var(f"{x} of {s.name}", INT) for x in ("round", "start", "rounds"))
-    now, last = (n.Add(first, n.Mul(number(step[ONE]), x)) for x in (i, rounds))
-    body = _insert_before(stop, assign(counter, now), substitute_in_block(body, counter, now))
-    block = (
-        n.Let(first.name, counter),
-        n.Let(rounds.name, n.Max(reduce(lambda a, b: n.Min(a, b, INT), gaps), number(0), INT)),
-        n.Loop(
-            i.name,
-            INT,
-            n.Range(number(0), rounds, SeqSort(INT)),
-            (n.Branch(flag, body, ()),),
-            span=at,
-        ),
-        n.Branch(flag, (assign(counter, last),), ()),
-        stop,
-    )
-    return (n.Branch(flag, block, ()),)
-
-
-def _list_last_statements(body: Block) -> Iterator[n.Stmt | None]:
-    if body and isinstance(last := body[-1], n.Branch):
-        yield from (*_list_last_statements(last.then), *_list_last_statements(last.orelse))
-    else:
-        yield body[-1] if body else None
-
-
-def _without_last(s: n.Stmt, body: Block) -> Block:
-    if isinstance(last := body[-1], n.Branch):
-        then, orelse = _without_last(s, last.then), _without_last(s, last.orelse)
-        return *body[:-1], replace(last, then=then, orelse=orelse)
-    return body[:-1] if last == s else body
-
-
-def _insert_before(s: n.Stmt, new: n.Stmt, body: Block) -> Block:
-    if body and isinstance(last := body[-1], n.Branch):
-        then, orelse = _insert_before(s, new, last.then), _insert_before(s, new, last.orelse)
-        return *body[:-1], replace(last, then=then, orelse=orelse)
-    return (*body[:-1], new, s) if body[-1:] == (s,) else body
 
 
 # -------------------------------------------------------------------------------- prefix values

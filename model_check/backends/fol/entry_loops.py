@@ -18,7 +18,6 @@ from ...ir.sorts import OptionSort, SetSort, TupleSort
 from .loop_summaries import move_to
 from .loop_updates import LoopUpdates
 from .loop_variables import Block, Variable, reads, target_of
-from .merge_loops import selects_entry
 
 __all__ = ["change_entry_by_entry"]
 
@@ -44,35 +43,9 @@ def change_entry_by_entry(s: n.Loop, variables: dict[str, Variable]) -> Block | 
             return None
     s = replace(s, body=_inline_locals(s.body))
     try:
-        return _remove_entries(s, entries) or _Entry(s, entries).rewrite_loop()
+        return _Entry(s, entries).rewrite_loop()
     except _OtherUseError:
         return None
-
-
-def _remove_entries(s: n.Loop, entries: n.Field) -> Block | None:
-    """Rewrite a loop whose rounds may end by deleting their own key, to one filter of the dict."""
-    match [x for x in walk.statements_in(s.body) if isinstance(x, n.Assign)]:
-        case [n.Assign(_, n.Fold(n.FoldOp.SET, n.Var() as pair, (g,)) as rest) as removal]:
-            key = n.Var(s.name, s.sort)
-        case _:
-            return None
-    its = n.TupleItem(pair, 0, key.sort)
-    if (g.name, g.domain, g.where) != (pair.name, entries, n.Not(n.Eq(its, key))):
-        return None
-    keys = n.Var(f"keys of {s.name}", SetSort(key.sort))
-    collect = n.Let(keys.name, n.WithElement(keys, key, keys.sort))
-    body = walk.rewrite_statements(lambda x: collect if x == removal else x, s.body)
-    parts = list(walk.subexpressions(body))
-    own = sum(isinstance(x, n.Fold) and selects_entry(x, entries, key) for x in parts)
-    is_once = isinstance(s.domain.sort, SetSort) or isinstance(s.domain, n.Range)
-    if own != parts.count(entries) or not is_once or not _is_last(removal, s.body):
-        return None
-    kept = replace(rest, generators=(replace(g, where=n.Not(n.In(its, keys))),))
-    return (
-        n.Let(keys.name, n.SetOf((), keys.sort)),
-        replace(s, body=body),
-        replace(removal, value=kept),
-    )
 
 
 def _is_last(s: n.Assign, body: Block) -> bool:

@@ -63,8 +63,13 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
             yield replace(claim, value=progress)
 
     domain = n.Var(f"domain of {s.name}", s.domain.sort)
+    done: n.Expr
+    first: n.Expr
+    after: n.Expr
+    known: n.Expr
+    has_more: n.Expr
     if isinstance(domain.sort, SeqSort):
-        done: n.Expr = any_value("count", INT)
+        done = any_value("count", INT)
         first, after = number(0), n.Add(done, ONE)
         if is_while(s) and flag is not None:  # its limit on the rounds is no part of the proof
             known, has_more, element = n.Le(first, done), n.Literal(True, BOOL), done

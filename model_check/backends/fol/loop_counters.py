@@ -101,7 +101,9 @@ def _count_dropped_items(s: n.Loop, items: Variable, *, is_front: bool) -> Block
     old = n.Var(f"{items.name} before {s.name}", items.sort)
     gone = n.Var(f"dropped from {items.name} by {s.name}", INT)
     length = n.Sub(n.Size(old), gone)
-    rest = n.Slice(old, *((gone, None) if is_front else (None, length)), items.sort, span=s.span)
+    rest = n.Slice(
+        old, gone if is_front else None, None if is_front else length, items.sort, span=s.span
+    )
     end = n.SeqItem(old, gone if is_front else n.Sub(length, ONE), items.sort.of, span=s.span)
     end_index = {} if is_front else {n.Size(items): 1, ONE: -1}
 
@@ -142,7 +144,9 @@ class _Counters:
 
     def __init__(self, s: n.Loop, variables: Variables) -> None:
         assert isinstance(s.domain, n.Range)
-        self.flag, self.body = flag_of(s, variables) or (None, s.body)
+        found = flag_of(s, variables)
+        self.flag: n.Var | None = found[0] if found else None
+        self.body = found[1] if found else s.body
         self.start: list[n.Stmt] = []
         self._steps: list[tuple[Variable, n.Var, int]] = []
         done = n.Sub(n.Var(s.name, INT), s.domain.low)
@@ -164,7 +168,7 @@ class _Counters:
         """Rewrite a block that starts with the counter at ``now + offset``. Also return the offset
         at its end, or None if it always breaks."""
         result: list[n.Stmt] = []
-        stop = self.flag and make_stop(self.flag)
+        stop = None if self.flag is None else make_stop(self.flag)
         for i, s in enumerate(body):
             value = n.Add(now, number(offset))
             if body[i + 1 :] and stop in walk.statements_in((s,)):

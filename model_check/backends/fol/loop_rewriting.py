@@ -44,7 +44,7 @@ from .loop_variables import (
 )
 from .merge_loops import read_entries_before_loop
 
-__all__ = ["FALSE", "TRUE", "gaps_to_limits", "rewrite_loop"]
+__all__ = ["FALSE", "TRUE", "rewrite_loop"]
 
 MAX_UNROLLED = 16
 """The longest range that is unrolled. The rounds of a ``while`` are more."""
@@ -134,7 +134,7 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
             return None
     tests = test.parts if isinstance(test, n.And) else (test,)
     for counter, _, step in _induction_variables(body, variables):
-        gaps = [*gaps_to_limits(tests, counter, step, variables)]
+        gaps = [*_gaps_to_limits(tests, counter, step, variables)]
         others, changing = tests[len(gaps) :], variables.keys() - reads(counter)
         if not gaps and step == 1:
             gaps = [*_gap_to_last_key(tests[0], counter, variables)]
@@ -155,7 +155,7 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
     return None
 
 
-def gaps_to_limits(
+def _gaps_to_limits(
     tests: Sequence[n.Expr], counter: Variable, step: int, variables: Variables
 ) -> Iterator[n.Expr]:
     """Yield the rounds that each test allows, as long as they compare with a fixed limit."""

@@ -52,7 +52,7 @@ def privatise_entries(s: n.Loop, variables: Variables) -> Block | None:
 def require_distinct_keys(s: n.Loop, variables: Variables) -> Block | None:
     """Privatise the entries of a batch whose keys are data, such as the slots of some votes. That
     no key occurs twice becomes a definedness obligation."""
-    if not isinstance(s.domain, n.Range):
+    if not isinstance(rounds := s.domain, n.Range):
         return None
     s = replace(s, body=inline_stable_locals(s.body, variables))
     i, j = n.Var(s.name, INT), n.Var(f"round before {s.name}", INT)
@@ -63,7 +63,7 @@ def require_distinct_keys(s: n.Loop, variables: Variables) -> Block | None:
         if key is None or not _is_stable(s, key) or not _reads_item_of_round(s, key):
             continue
         if (block := _privatise(s, variables, whole, key)) is not None:
-            earlier = n.Generator(j.name, INT, replace(s.domain, high=i), None)
+            earlier = n.Generator(j.name, INT, replace(rounds, high=i), None)
             each = n.Generator(i.name, INT, s.domain, None), earlier
             twice = n.Fold(n.FoldOp.ANY, n.Eq(key, substitute(key, i, j)), each, BOOL)
             never = fail(Problem.REPEATED_KEY, s.span)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 
+from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import statements_in
@@ -90,7 +91,10 @@ def note_stores_at_own_key(
     parts = [x for s in node.body for x in ast.walk(s)]
     if any(isinstance(x, ast.Name) and x.id == key and type(x.ctx) is ast.Store for x in parts):
         return
-    holders = [m.span(node.iter), *(x.name for x in before if isinstance(x, n.Let))]
+    holders: list[Span | str] = [
+        m.span(node.iter),
+        *(x.name for x in before if isinstance(x, n.Let)),
+    ]
     for x in parts:
         if isinstance(x, ast.Subscript) and type(x.ctx) is ast.Store:
             if (ast.unparse(x.value), ast.unparse(x.slice)) == (ast.unparse(of), key):

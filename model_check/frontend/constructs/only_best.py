@@ -83,7 +83,8 @@ class _OnlyValue(ast.expr):
 
 def only_value_of(values: ast.expr) -> ast.expr:
     make: type = _OnlyValue
-    return ast.copy_location(make(values), values)
+    result: ast.expr = ast.copy_location(make(values), values)
+    return result
 
 
 @register_expression(_OnlyValue)

@@ -46,6 +46,20 @@ def _are_collections(a: ast.expr, b: ast.expr) -> bool:
     return is_plain and is_list and isinstance(a, ast.Name | ast.Attribute | ast.ListComp)
 
 
+def _sort_by_assignment(s: ast.Expr) -> ast.stmt | None:
+    """Rewrite ``self.xs.sort(key=...)``, if the key cannot see the list while it is sorted."""
+    match s.value:
+        case ast.Call(ast.Attribute(ast.Attribute(ast.Name(owner)) as of, "sort"), [], given) if (
+            given and owner not in names_in(*given)
+        ):
+            ordered = ast.Call(
+                ast.Name("sorted", ast.Load()), [template("xs[:]", of, xs=of)], given
+            )
+            return locate(ast.Assign([ast.Subscript(of, ast.Slice(), ast.Store())], ordered), s)
+        case _:
+            return None
+
+
 def expand_library_calls(tree: Function, method: Callable[..., Any], versions: Versions) -> None:
     operands = set[ast.AST]()  # there, the keys of a dict are a set
     copied = {x.iter for x in ast.walk(tree) if isinstance(x, ast.For)}
@@ -75,20 +89,10 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 return next((DEFINITIONS[x] for x in fitting if is_call(node, *x[:2])), None)
 
     def instead(node: ast.AST) -> ast.AST | None:
-        match node:
-            case ast.List(items, ast.Store()):
-                return locate(ast.Tuple(rewrite(items, instead), ast.Store()), node)
-            case ast.Expr(
-                ast.Call(ast.Attribute(ast.Attribute(ast.Name(owner)) as of, "sort"), [], given)
-            ) if (
-                given and owner not in names_in(*given)  # so no key sees the list emptied
-            ):
-                whole = locate(ast.Subscript(of, ast.Slice(), ast.Store()), of)
-                items = [template("xs[:]", of, xs=of)]
-                ordered = ast.Call(ast.Name("sorted", ast.Load()), items, rewrite(given, instead))
-                return locate(ast.Assign([whole], ordered), node)
-            case _:
-                pass
+        if isinstance(node, ast.List) and isinstance(node.ctx, ast.Store):
+            return locate(ast.Tuple(rewrite(node.elts, instead), ast.Store()), node)
+        if isinstance(node, ast.Expr) and (assignment := _sort_by_assignment(node)):
+            return assignment
         if isinstance(node, ast.Set) and any(isinstance(x, ast.Starred) for x in node.elts):
             items = locate(ast.List(rewrite(node.elts, instead), ast.Load()), node)
             return expand("{x for x in a}", node, [items])
@@ -130,8 +134,8 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
             return None
         if any(isinstance(x, ast.Starred) for x in node.args) or any(map(is_draw, ast.walk(node))):
             return None  # a definition may evaluate an argument twice
-        text = find_definition(node)
-        return None if text is None else expand(text, node, rewrite(node.args, instead))
+        found = find_definition(node)
+        return None if found is None else expand(found, node, rewrite(node.args, instead))
 
     def expand(text: str, at: ast.AST, given: list[ast.expr]) -> ast.expr:
         rename_bound_variables(definition := template(text, at), versions)

@@ -78,7 +78,11 @@ def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failur
             x: e for f, e in encoder.partial_expressions.items() for x in (f, *t.conjuncts(f))
         }
         e = next((partial[f] for f, _ in chain[::-1] if f in partial), None)
-        return e and Quote(str(e.span), text_of(e.span), False, describe_problem(e) or "")
+        return (
+            None
+            if e is None
+            else Quote(str(e.span), text_of(e.span), False, describe_problem(e) or "")
+        )
     own = {e.span for e in walk.subexpressions(cell.goal.body)}
     found = [
         (e, not is_true)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import cache, cmp_to_key, partial
+from functools import cache, partial
 from itertools import combinations
 from typing import Any
 
@@ -81,8 +81,7 @@ class CountingSymbols:
             if isinstance(family.value, TupleValue)
             for solution in structure.find_solutions(family.guard, family.binders, given)
         }
-        order = cmp_to_key(lambda a, b: precedes(b, a) - precedes(a, b))
-        rows = sorted(sorted(found, key=repr), key=order)
+        rows = sorted(found, key=lambda b: (sum(precedes(a, b) for a in found), repr(b)))
         if f == meaning.length:
             return len(rows)
         if f == meaning.index:
