@@ -1,7 +1,7 @@
 """Count the files of node code that are compiled for ``check`` and read by ``prove``.
 
 ``python -m benchmarks.census [PATH ...]`` translates each file with a cluster below these paths, by
-default the test data, the solutions of the lab and the benchmarks. It ranks the refusals by cause.
+default the test data, the lab's tests and the benchmarks. It ranks the refusals by cause.
 Nothing is searched or solved: a file is *compiled* if the sampling can run its steps in native
 code, and *read* if each of its actions has a first-order form.
 """
@@ -16,19 +16,25 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from ballotproof.model_check.backends.fol.evaluate import SymbolicEvaluator
+from ballotproof.model_check.backends.fol.evaluate import Fields, SymbolicEvaluator
 from ballotproof.model_check.backends.fol.execute import execute_symbolically
 from ballotproof.model_check.backends.fol.helper_loops import inline_for_prover
 from ballotproof.model_check.backends.fol.signature import EncodingOptions, Signature
+from ballotproof.model_check.backends.fol.values import (
+    MapValue,
+    NoFirstOrderEncodingError,
+    values_equal,
+)
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.ir.sorts import ElementSort, MapSort
 from ballotproof.model_check.native.step.compiled_node import compile_in_fixed_order, compile_steps
 from ballotproof.spec.lang.errors import SpecError, Unsupported, UsageError
 from ballotproof.spec.lang.nodes.description import is_cluster
 from ballotproof.spec.lang.reflection_cache import caching_reflection
 
 ROOT = Path(__file__).parents[2]
-FOLDERS = ("tests/data", "tests/lab/solutions", "benchmarks")
+FOLDERS = ("tests/data", "tests/lab", "benchmarks")
 NODE_CODE = re.compile(
     r"^class \w+\(.*Cluster\[|^from ballotproof\.(spec\.nodes|lab)", re.MULTILINE
 )
@@ -76,13 +82,23 @@ def list_refusals(file: Path) -> list[Refusal] | None:
     state = evaluator.unconstrained_symbolic_state()
     for action in (spec.init, *spec.actions):
         try:
-            execute_symbolically(evaluator, action, state)
-        except Unsupported as error:
+            for case in execute_symbolically(evaluator, action, state):
+                _read_nodes(evaluator, case.fields)
+        except (Unsupported, NoFirstOrderEncodingError) as error:
             found.append(_describe("prove", error))
     return list(dict.fromkeys(found))
 
 
-def _describe(tool: str, error: Unsupported) -> Refusal:
+def _read_nodes(evaluator: SymbolicEvaluator, fields: Fields) -> None:
+    """Some values are refused only when a lemma reads them, so read every field of every node."""
+    for f in evaluator.spec.fields:
+        if isinstance(nodes := fields[f.name], MapValue) and isinstance(f.sort, MapSort):
+            if isinstance(f.sort.key, ElementSort):
+                (key,) = evaluator.signature.all_values_as_element_families(f.sort.key)
+                values_equal(nodes.at(key.value), nodes.at(key.value))
+
+
+def _describe(tool: str, error: Exception) -> Refusal:
     place, _, cause = str(error).partition(": ")
     return Refusal((tool,), cause or place, place)
 

@@ -42,6 +42,7 @@ from .annotations import AnnotationTranslator, Local
 from .context import ProtocolContext
 from .declarations import check_methods, read_constants, read_fields
 from .diagnostics.advice import suggest_initial_value
+from .diagnostics.skipped_statements import remove_refused_statements
 from .diagnostics.special_methods import check_protocol_class
 from .faults import make_network_fault_actions, make_restart_action
 from .functions import translate_action, translate_helper
@@ -57,6 +58,7 @@ __all__ = [
     "read",
     "read_in_fixed_order",
     "read_with_loop_invariants",
+    "read_without_refused_statements",
     "refinement_targets",
     "translate_single_helper",
 ]
@@ -105,6 +107,12 @@ def read_with_loop_invariants(model: Model) -> n.Spec:
     """Translate a protocol that :func:`read` accepts, with the arguments of each of its loop
     invariants ahead of the loop. **Errors** SpecError."""
     return erase_python_sorts(_translate_with_inference(model.protocol, model, is_proof=True)[0])
+
+
+def read_without_refused_statements(model: Model) -> n.Spec:
+    """Translate what is left of a protocol without the statements that :func:`read` refuses. That
+    serves only to find further refusals. **Errors** SpecError for an error outside a statement."""
+    return erase_python_sorts(_translate_with_inference(model.protocol, model, is_partial=True)[0])
 
 
 def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
@@ -198,7 +206,12 @@ def _translate_in_run(protocol: type[Protocol], model: Model) -> tuple[n.Spec, P
 
 
 def _translate_with_inference(
-    protocol: type[Protocol], model: Model, *, fixes_order: bool = False, is_proof: bool = False
+    protocol: type[Protocol],
+    model: Model,
+    *,
+    fixes_order: bool = False,
+    is_proof: bool = False,
+    is_partial: bool = False,
 ) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
     locals (:mod:`.analysis.local_type_inference`) or of :mod:`.analysis.signature_inference`. The
@@ -218,7 +231,8 @@ def _translate_with_inference(
                 return spec, d
         except SpecError as errors:
             if not (found.has_inferred_new_sorts or _normalise_failed_methods(found)):
-                _raise_with_written_names(errors)
+                if not (is_partial and remove_refused_statements(found, errors)):
+                    _raise_with_written_names(errors)
         strings = tuple(sorted({*strings, *found.new_strings}))
         local_sorts = {} if found.new_strings else local_sorts | found.new_locals
 

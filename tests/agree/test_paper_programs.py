@@ -1,13 +1,15 @@
 """Lists without an order, reused names and loops mean in each backend what they mean in Python."""
 
+import re
 from pathlib import Path
 
 import pytest
 
 from benchmarks.checking.census import list_refusals
 
+from ..model_check.induction.argument.drafts import run_here
 from .operand_programs import check_programs
-from .paper_programs import GRAMMAR, NODE, check_handler, generate
+from .paper_programs import GRAMMAR, NODE, check_handler, generate, write_node
 
 DATA = Path(__file__).parents[1] / "data" / "as_python"
 ENGINES = ["interpreter", "inlined", "native", "step", "circuit", "first-order"]
@@ -59,6 +61,21 @@ def test_a_near_miss_is_not_translated(program):
     assert check_handler(program) == "refused"
 
 
+WRITTEN = re.findall(
+    r"^# (.*): (.*)\n([^#]*)",
+    (DATA / "paper_handlers.txt").read_text(encoding="utf-8"),
+    re.MULTILINE,
+)
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(3)
+@pytest.mark.parametrize(("name", "expected", "text"), WRITTEN, ids=[x[0] for x in WRITTEN])
+def test_a_written_handler_is_read_as_far_as_recorded(name, expected, text):
+    """In the states that are left out, it has a tie or a repeated key."""
+    assert check_handler(text) == expected
+
+
 @pytest.mark.critical
 def test_a_batch_that_triggers_twice_leaves_an_obligation_open():
     loop = "for p in sorted(Id):;\tif self.last < 2:;\t\tself.acks.add(p);\t\tif self.acks:;\t\t\t"
@@ -89,3 +106,17 @@ def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path
     (refusal,) = list_refusals(file)
     assert [x in refusal.cause for x in lines] == [True, False, True]
     assert "parameter of the action" not in refusal.cause
+
+
+@pytest.mark.costly
+def test_prove_names_the_refusals_of_both_stages_at_once(tmp_path):
+    program = "x = round(r.start);self.last = x;while self.done < 2:;\tself.done += 2"
+    (tmp_path / "both.py").write_text(write_node(program), encoding="utf-8")
+    _, said = run_here(["prove", "both.py", "--jobs=1"], tmp_path)
+    assert ["BP304" in said, "while self.done" in said, "self.last = x" in said] == [1, 1, 0]
+
+
+@pytest.mark.costly
+def test_a_queue_and_a_sorted_message_are_proved_without_loop_invariants(tmp_path):
+    code, said = run_here(["prove", str(DATA / "drained_queue.py"), "--jobs=1"], tmp_path)
+    assert (code, "proved for every size" in said) == (0, True), said

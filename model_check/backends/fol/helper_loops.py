@@ -7,6 +7,7 @@ has no first-order form, the helper is expanded into the statements of its calle
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache
 
@@ -22,7 +23,7 @@ from .evaluate import SymbolicEnvironment, SymbolicEvaluator
 from .execute import execute_symbolically
 from .signature import EncodingOptions, NoFirstOrderEncodingError, Signature
 
-__all__ = ["inline_for_prover"]
+__all__ = ["inline_for_prover", "list_refusals_of_actions"]
 
 
 @memoise_per_spec
@@ -49,7 +50,7 @@ def inline_for_prover(spec: n.Spec) -> n.Spec:
         list_looping_calls(action.body)
     refused = {f.name for f in looping if not _has_formula(evaluator, f)}
     described = {f.name for f in looping if _has_loop_invariant(spec, f)}
-    if described or (refused and not _has_formulas_for_actions(inline(spec))):  # arguments may help
+    if described or (refused and any(list_refusals_of_actions(inline(spec)))):  # arguments may help
         spec = expand_helpers(spec, refused | described)
     return inline(spec)
 
@@ -62,14 +63,14 @@ def _has_loop_invariant(spec: n.Spec, f: n.Function) -> bool:
     return is_own or any(_has_loop_invariant(spec, x) for x in calls)
 
 
-def _has_formulas_for_actions(spec: n.Spec) -> bool:
+def list_refusals_of_actions(spec: n.Spec) -> Iterator[str]:
+    """Yield what has no first-order form in each action of a specification without helpers."""
     evaluator = SymbolicEvaluator(spec, Signature(EncodingOptions()), collecting=True)
-    try:
-        for action in (spec.init, *spec.actions):
+    for action in (spec.init, *spec.actions):
+        try:
             execute_symbolically(evaluator, action, evaluator.unconstrained_symbolic_state())
-    except Unsupported:
-        return False
-    return True
+        except Unsupported as refusal:
+            yield str(refusal)
 
 
 def _has_formula(evaluator: SymbolicEvaluator, f: n.Function) -> bool:

@@ -21,6 +21,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import field, replace
 from difflib import get_close_matches
 from enum import Enum
@@ -28,17 +29,18 @@ from functools import cached_property, partial
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import Unsupported, UsageError
+from ....spec.lang.errors import SpecError, Unsupported, UsageError
 from ....spec.lang.lemmas import Justification, lemmas_of
 from ....spec.lang.loop_invariants import loop_invariants_of
 from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
-from ...backends.fol.helper_loops import inline_for_prover
+from ...backends.fol.helper_loops import inline_for_prover, list_refusals_of_actions
 from ...frontend.faults import remove_restart_limit
 from ...frontend.loop_invariants import misuse_of
-from ...frontend.read import read, read_with_loop_invariants
+from ...frontend.read import read, read_with_loop_invariants, read_without_refused_statements
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import SeqSort, SubsetSort
@@ -552,9 +554,12 @@ def read_inlined_protocol_ir(
     **Errors** SpecError when the protocol cannot be read.
     """
     model = model_without_sort_sizes(proof, protocol)
-    spec = inline_for_prover(
-        read_with_loop_invariants(model) if with_loop_invariants else read(protocol, model)
-    )
+    try:
+        spec = read_with_loop_invariants(model) if with_loop_invariants else read(protocol, model)
+    except SpecError as errors:
+        _add_refusals_of_prover(errors, model)
+        raise
+    spec = inline_for_prover(spec)
     if proof.restarts:
         spec = remove_restart_limit(spec)
     for sort in () if proof.quorums_intersect else spec.sorts:
@@ -562,3 +567,13 @@ def read_inlined_protocol_ir(
             spec = substitute_sort(spec, sort, replace(sort, intersecting=False))
     check_wellformed(spec, LoweringStage.INLINED)
     return attach_loop_invariants(model, spec) if with_loop_invariants else spec
+
+
+def _add_refusals_of_prover(errors: SpecError, model: Model) -> None:
+    """Name the loops that would be refused next, so that one run shows all that has to change."""
+    if not is_cluster(model.protocol) or loop_invariants_of(model.protocol):
+        return
+    with suppress(SpecError):
+        rest = inline_for_prover(read_without_refused_statements(model))
+        for refusal in dict.fromkeys(list_refusals_of_actions(rest)):
+            errors.each[-1].advice += f"\n\n{refusal}"

@@ -170,7 +170,7 @@ HINTS = [
     quoted("BP143", with_model(RESTARTS, CRASH._replace(methods="def on_restart(self) -> None:\n    self.n = 0")), "def on_restart(self) -> None", "def on_restart(self, node: Node) -> None"),
     Hint("BP201", XS._replace(step="self.xs = self.ys = [2]", claim="self.n == 0 or self.xs == self.ys == [2]"), "`self.xs = [2]` and `self.ys = [2]`", "self.xs = self.ys = [2]", "self.xs = [2]; self.ys = [2]"),
     Hint("BP203", Idiom(step="self.lgo += (1,)", claim=GREW), "`self.log`", "lgo", "log"),
-    Hint("BP204", Idiom(step="[k] = self.log[:1]\nrequire(k == 3)"), "assign to a local name", "[k] = self.log[:1]", "k = self.log[0]"),
+    Hint("BP204", Idiom(step="k = 0\nk[0] = self.log[0]\nrequire(k == 3)"), "assign to a local name", "k[0] =", "k ="),
     Hint("BP205", Idiom(fields="k = 0", step="self.k = self.n", claim="self.k == self.n"), "declare a state field", "    k = 0", "    k: int", (("self.n = 0", "self.n = 0; self.k = 0"),)),
     Hint("BP207", Idiom(methods="@step_invariant\ndef grows(self, after: P) -> bool:\n    after.n -= 1\n    return after.n == self.n"), "a local", "after.n -= 1\n        return after.n", "k = after.n - 1\n        return k"),
     Hint("BP208", Idiom(step="k = 0\nfor a in Node: k = self.acked[a] if self.acked[a] > k else k\nrequire(k == 1)"), "max", "for a in Node: k = self.acked[a] if self.acked[a] > k else k", "k = max(self.acked[a] for a in Node)"),
