@@ -33,7 +33,9 @@ def advise_on_import(error: ImportError, at: Span | None) -> str | None:
         last = source.rpartition(".")[2]
         is_ours = source.startswith((PACKAGE, "spec.", "nodes.")) or last == source
         if is_ours and last in _list_bases():
-            return f"write `from {bases.__name__}.{last} import {', '.join(names)}`"
+            base = import_module(f"{bases.__name__}.{last}")
+            if all(x == "*" or hasattr(base, x) for x in names):  # else it is a file of the user's
+                return f"write `from {base.__name__} import {', '.join(names)}`"
         if not source.startswith(PACKAGE):
             return None
     elif not source.startswith(PACKAGE):
