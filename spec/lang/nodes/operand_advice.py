@@ -23,7 +23,7 @@ from ..node import node_types
 from ..source import show_type, span_in, suggest_close_name, tree_of, written_hints_of
 from ..values import Const, Map, Sort, TotalOrder
 from .description import is_cluster, is_node_class, roles_of
-from .life_cycle import find_mistyped_part, is_users
+from .life_cycle import field_hints, find_mistyped_part, is_users
 
 __all__ = ["advise_on_comparison", "advise_on_element", "advise_on_operands", "name_members"]
 
@@ -347,7 +347,7 @@ def _advise_in_cluster(operation: ast.AST, cluster: Any, value_of: Any) -> str |
                         f"this cluster runs {cls.__name__}; add `Cluster[{variant.__name__}]` as "
                         "its last base, with `Cluster` from ballotproof"
                     )
-            known = [*cls.__dataclass_fields__]
+            known = [*field_hints(cls)]
             guess = suggest_close_name(name, known, "did you mean `{}`? ") or ""
             return f"{guess}its fields are {', '.join(known)}"
     if re.search(r"self\.(outputs|sent)(\[|\.(values|items|keys|get)\b)", ast.unparse(operation)):
