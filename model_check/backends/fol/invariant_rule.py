@@ -68,6 +68,7 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
     after: n.Expr
     known: n.Expr
     has_more: n.Expr
+    element: n.Expr
     if isinstance(domain.sort, SeqSort):
         done = any_value("count", INT)
         first, after = number(0), n.Add(done, ONE)

@@ -171,7 +171,8 @@ class _Counters:
         stop = None if self.flag is None else make_stop(self.flag)
         for i, s in enumerate(body):
             value = n.Add(now, number(offset))
-            if body[i + 1 :] and stop in walk.statements_in((s,)):
+            may_break = any(x == stop for x in walk.statements_in((s,)))
+            if may_break and body[i + 1 :]:
                 raise _NoClosedFormError
             if s == stop:
                 return (*result, assign(counter, value), s), None
@@ -189,7 +190,7 @@ class _Counters:
                 if step.keys() != {ONE} or walk.may_raise_error(s.value):
                     raise _NoClosedFormError
                 offset += step[ONE]
-            elif reads(counter) & list_targets((s,)) or stop in walk.statements_in((s,)):
+            elif reads(counter) & list_targets((s,)) or may_break:
                 raise _NoClosedFormError
             else:
                 result += substitute_in_block((s,), counter, value)
