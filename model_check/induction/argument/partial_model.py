@@ -155,7 +155,7 @@ class PartialModel:
             orelse = (f.args[2], sign) if f.op == "ite" else (then, not sign)
             cases = [(test, True), (then, sign)], [(test, False), orelse]
             return _least_cost([_add_costs([self._cost(*x) for x in case]) for case in cases])
-        (left, right), holds = map(self._value, f.args), OPERATORS.get(f.op, operator.le)
+        (left, right), holds = map(self._value, f.args), OPERATORS.get(f.op, OPERATORS["<="])
 
         def compare() -> int:
             if (a := left()) is None or (b := right()) is None:

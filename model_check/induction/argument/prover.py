@@ -57,6 +57,7 @@ class ArgumentProver(Prover):
 
     uses_cache: bool = False
     _is_brief: bool = False
+    _refusals: dict[str, bool] = field(default_factory=dict)
     _held: Mapping[str, ObligationResult] = field(default_factory=dict)
     """The results of the first round, during the second."""
     _begun: dict[tuple[object, ...], ProofSearch] = field(default_factory=dict)
@@ -76,6 +77,11 @@ class ArgumentProver(Prover):
         """
         self._in_haste = True  # so that workers start only if there is enough to do
         self._is_brief, self._held = True, {}
+        if refused := {x.action_label for x in cells if self._is_refused(x)}:  # to be mended first
+            own = (x for x in cells if x.action_label in refused)
+            return {
+                x.name: self.trivial_or_cached_result(x) or self.prove_obligation(x) for x in own
+            }
         found = self._prove_round(cells, report)
         self._is_brief = False
         if self._needs_second_round(found):
@@ -83,6 +89,20 @@ class ArgumentProver(Prover):
             found = self._prove_round(cells, report)
         self._held, self._begun = {}, {}
         return found
+
+    def _is_refused(self, cell: ProofObligation) -> bool:
+        """Whether an obligation is about a step that has no first-order form."""
+        if cell.action is None or cell.part is not ObligationKind.CONSECUTION:
+            return False
+        if self.trivial_or_cached_result(cell) is not None:
+            return False
+        if cell.action_label not in self._refusals:
+            try:
+                self.encoder_for_options(BY_DEPTH).action_cases(cell.action)
+                self._refusals[cell.action_label] = False
+            except Unsupported:
+                self._refusals[cell.action_label] = True
+        return self._refusals[cell.action_label]
 
     def _needs_second_round(self, found: Mapping[str, ObligationResult]) -> bool:
         """Whether more effort may complete the proof. An invariant that is not declared to follow

@@ -92,6 +92,8 @@ def format_lemma_table(
         yield f"  {label.ljust(max(map(len, labels)))}  {answer}  {', '.join(where)}".rstrip()
     if hidden := sum(x not in shown for x in failing):
         yield f"  and {hidden} more that fail; --details lists them"
+    if {Answer.UNDECIDED, Answer.NOT_INDUCTIVE} <= {x.answer for x in rows}:
+        yield "  mend the counterexamples first; until then, what is undecided gets little effort"
     if good := sum(bool(x.place) and x not in (*shown, *failing) for x in rows):
         yield f"  no handler breaks {pluralise(good, 'other lemma')}"
     if details or all(x.answer is not Answer.FALSE for x in rows):  # else its run is shown
@@ -144,9 +146,13 @@ def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
     if failure.handler == "init" and failure.answer is Answer.NOT_INDUCTIVE:
         return f"weaken {row.name}, or exclude these sizes and constants with an `@assumption`"
     if failure.answer is Answer.NOT_INDUCTIVE and not row.place:
-        return "exclude that state with a `@lemma`, or its sizes with an `@assumption`"
+        return (
+            "exclude that state with a `@lemma`, or its sizes with an `@assumption` in the protocol"
+        )
     if failure.answer is Answer.NOT_INDUCTIVE:
         return "if no run reaches that state, add a `@lemma` that says why; if one may, run `check`"
+    if not row.place:
+        return "state why it has a value, or why the loop's invariant holds, in a lemma of its own"
     keyword = "follows_from" if failure.handler == ANY_STATE else "uses"
     if needed := [x for x in failure.suggested or () if x != row.name]:
         enough = f"in small instances it needs only `{keyword}=[{', '.join(needed)}]`"

@@ -25,12 +25,14 @@ from ballotproof.spec.nodes.multi_paxos import (
 from pig_paxos import Pig, PigNode, Relay, Votes
 
 
-class PigLemmas(Pig):
+class PigWithRelay(Pig):
     @assumption
     def has_relay(self) -> bool:
         """A leader without peers has no relay to choose."""
         return len(Id) >= 2
 
+
+class PigLemmas(PigWithRelay):
     proposed: Set[tuple[Ballot, int, Command | None]]
 
     voted: Set[tuple[Id, Ballot, int]]

@@ -175,3 +175,12 @@ def test_a_missing_induction_is_suggested_and_the_protocol_is_not_called_left_ou
     said = " ".join(said.split())
     assert "state it as a lemma with `induction=`" in said
     assert "is left out" not in said
+
+
+def test_a_refused_step_is_reported_before_anything_is_solved(tmp_path, solved):
+    loop = "k = m.stamp.number\n        while k % 7 != 0:\n            k = 3 * k + 1\n        "
+    protocol = RELAY.replace(
+        "self.notes.add(Note(Stamp(m.stamp.number + 1", f"{loop}self.notes.add(Note(Stamp(k"
+    )
+    code, said = prove(tmp_path, define("good", GOOD), protocol=protocol)
+    assert (code, "no first-order form" in said, solved) == (14, True, []), said
