@@ -87,7 +87,7 @@ EDITS = {
     "suppress": ("swallowed_typo", (CATCH, SUPPRESS), 15, "this hides AttributeError"),
     "bare except": ("swallowed_typo", ("except Exception", "except"), 15, "this hides Attr"),
     "expected": ("swallowed_typo", ("except Exception", "except AttributeError"), 0, "holds"),
-    "other error": ("swallowed_typo", ("sned(sender, Grant())", "voted / 0"), 0, "holds"),
+    "other error": ("swallowed_typo", ("sned(sender, Grant())", "voted = 1 / 0 > 0"), 0, "holds"),
     "mixin first": ("mixin_last", ("(Paxos, Eager)", "(Eager, Paxos)"), 12, "agreement"),
     "member": ("counts_a_string", ('count("leader")', "count(Role.LEADER)"), 12, "one_leader"),
     "get": (

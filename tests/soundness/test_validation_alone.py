@@ -324,7 +324,7 @@ ENCODING = {
         lambda: rewritten(
             execute._SymbolicExecutor,
             "execute_branch",
-            "ite_value(test, v, orelse.fields[f])",
+            "ite_value(test, then.fields[f], orelse.fields[f])",
             "orelse.fields[f]",
         ),
     ),
