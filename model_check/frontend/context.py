@@ -281,7 +281,14 @@ class MethodContext:
 
     def make_error(self, diagnostic: Diagnostic, node: ast.AST, **values: Any) -> SpecError:
         shown = {k: show_sort(v) if isinstance(v, SORTS) else v for k, v in values.items()}
-        advice = advise_on_diagnostic(diagnostic, node, values, self.lookup_global)
+
+        def ask(name: str) -> Any:
+            """The type of a base's field may be an enumeration that this file does not import."""
+            found = self.lookup_global(name)
+            known = (x for x in self.declared.annotations.enums if x.__name__ == name)
+            return next(known, found) if found is Missing else found
+
+        advice = advise_on_diagnostic(diagnostic, node, values, ask)
         return diagnostic.error(self.span(node), **shown).advised(advice)
 
     def error_factory(self, node: ast.AST) -> Callable[..., SpecError]:

@@ -256,6 +256,11 @@ class Model:
                     )
                     if kind is Sort and getattr(sort, "__bases__", ()) == (object,):
                         error.advised(f"write `class {shown}(Sort):`")
+                    elif kind is Sort and isinstance(sort, type) and sorts_of(protocol):
+                        own = ", ".join(
+                            f"{x.__name__}: 2" for x in sorts_of(protocol) if is_class(x, Sort)
+                        )
+                        error.advised(f"give a size to each sort, as in `sizes={{{own}}}`")
                     errors.add(error)
         for argument, key, at in repeated_keys(self.span):
             errors.add(

@@ -32,6 +32,7 @@ Warnings = Iterator[UnusedCodeWarning]
 
 NEEDED_HANDLERS = ("on_start", "on_message", "on_timeout")
 """A base does nothing without these. A variant may well take its requests in another way."""
+OWN_CONSTANT = "the base reads the constant of its own file; override the methods that use it"
 LEAST_LIKENESS = 0.6
 """A name of the base is suggested from this ratio of difflib on, as by ``get_close_matches``."""
 SAME_PARAMETERS = 0.25
@@ -49,6 +50,7 @@ def warn_of_idle_node_code(cluster: type[Any]) -> Warnings:
         for cls in filter(is_users, role.__mro__):
             with suppress(SpecError):  # it has no source text
                 yield from _warn_of_members(cluster, role, cls, named)
+                yield from _warn_of_constants(role, cls)
     for cls in (x for x in cluster.__mro__ if is_users(x) and not is_layer(x)):
         yield from _warn_of_node_methods(cluster, cls)
 
@@ -112,6 +114,29 @@ def _warn_of_members(
                 pass
 
 
+def _warn_of_constants(role: type[Any], cls: type[Any]) -> Warnings:
+    """Warn of a constant in a variant's file that has the name of one in its base's file, and that
+    nothing reads."""
+    file, bases = class_ast(cls)[0], (x for x in role.__mro__ if not is_users(x))
+    theirs = {
+        name
+        for base in filter(is_node_class, bases)
+        for name, value in vars(sys.modules[base.__module__]).items()
+        if name.isupper() and isinstance(value, int)
+    }
+    tree = tree_of(file)
+    read = {x.id for x in ast.walk(tree) if isinstance(x, ast.Name) and type(x.ctx) is ast.Load}
+    for statement in tree.body:
+        match statement:
+            case ast.Assign([ast.Name(name)]) | ast.AnnAssign(ast.Name(name)):
+                if name in theirs - read and not is_used_in_sibling_file(
+                    rf"\b{name}\b", Path(file)
+                ):
+                    yield _warning(f"{name} has no effect", span_in(file, statement), OWN_CONSTANT)
+            case _:
+                pass
+
+
 def _warn_of_replaced_method(
     role: type[Any], inherited: dict[str, Any], file: str, mine: ast.FunctionDef
 ) -> Warnings:
@@ -135,7 +160,9 @@ def _warn_of_replaced_method(
         calls = {x for x in calls if x.startswith("on_")} or calls
         kinds = {x for x in names_in(theirs.__code__) if is_dataclass(theirs.__globals__.get(x))}
         tested = {x for k, f in own.items() if k in (name, *here) for x in names_in(f.__code__)}
-        is_lost = anywhere.isdisjoint({name, *calls}) and tested.isdisjoint(kinds)
+        # An override that calls `super()` by its own name does not make anything call it.
+        called = {x for k, f in own.items() for x in names_in(f.__code__) if x != k}
+        is_lost = called.isdisjoint({name, *calls}) and tested.isdisjoint(kinds)
     elif name in NEEDED_HANDLERS:
         is_lost = here.isdisjoint({*calls, *own.keys() - inherited.keys()})
     else:  # it only keeps a record in new fields
@@ -182,7 +209,7 @@ def _advise_on_setting(cluster: type[Any], role: type[Any], name: str) -> str:
         return f"give `--const {name}=...`" if name.startswith("max_") else _advise_moving(cluster)
     bases: list[Any] = [x for x in shipped if is_node_class(x)]
     if name.isupper() and any(name in vars(sys.modules[x.__module__]) for x in bases):
-        return "the base reads the constant of its own file; override the methods that use it"
+        return OWN_CONSTANT
     fields = {k for x in bases for k in x.__dataclass_fields__}
     close = get_close_matches(name, fields, 1, 0.8)
     return f"write `{close[0]}` to change that field of the base" if close else ""

@@ -180,6 +180,14 @@ def _advise(
             return None
 
 
+def _calls_super(method: Any) -> bool:
+    """``super().method`` without parentheses is no call of it."""
+    if "super" not in names_in(method.__code__):
+        return False
+    statements = (x.value for x in ast.walk(method_ast(method)) if isinstance(x, ast.Expr))
+    return f"super().{method.__name__}" not in map(ast.unparse, statements)
+
+
 def _advise_on_recursion(name: str, cls: type[Any]) -> str:
     """The stack may overflow in any method of the cycle, or in a helper."""
     own = {k: x for c in filter(is_users, cls.__mro__[::-1]) for k, x in vars(c).items()}
@@ -293,7 +301,7 @@ def _blame_variant(
             return
         text = inspect.getsource(base)
         forgotten = [x for x in sorted(used - names) if f"self.{x} = " in text]
-        if forgotten and "super" not in names:
+        if forgotten and not _calls_super(method):
             error.blamed = span_of(method)
             call = f"super().{name}({', '.join(wanted[1:])})"
             error.advice = f"the base's {name}() sets {forgotten[0]}; call `{call}` first"

@@ -60,6 +60,9 @@ IDLE = {
     "def may_commit(self, index): return super().current_term > 0": "self.current_term",
     f"{STANDS}self.votes |= {{self}}": "self.me",
     f"{STANDS}self.set_timer('timer', 0.15)": "write 150",
+    "pass\nHEARTBEAT_MS = 5": "override the methods that use it",
+    "def on_vote(self, sender): super().on_vote(sender)\n"
+    "    def on_message(self, sender, message): assert message": "super().on_message(",
     "promise = type(Raft.contract)": "ReplicatedLog(request=",
 }
 ERRORS = {
@@ -69,6 +72,11 @@ ERRORS = {
     "contract = Raft.contract.without('ordering')": "'order'",
     "limit = Const[int]()": "--const limit=",
     "def become_leader(self) -> None: self.append(None)": "super().become_leader()",
+    "def become_leader(self) -> None: super().become_leader; self.append(None)": "leader()` first",
+    "pass\nfrom ballotproof import Model\n"
+    "MODELS = [Model(name='a', protocol=Mine, sizes={Mine: 2},"
+    " constants={'max_term': 1, 'max_log': 1})]": "Id: 2",
+    "def may_commit(self, index: int) -> bool: return self.role == 'LEADER'": "Role.LEADER",
     "def enter_term(self) -> None: pass": "def enter_term(self, term)",
     f"{STANDS}self.current_term = self.log[-1].term": "if self.log",
     f"{STANDS}self.role = Role.LEADER": "from ballotproof.spec.nodes.raft import Role",
