@@ -5,6 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from ballotproof.model_check.discovery.discover import find_models
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
+from ballotproof.model_check.induction.solving.prover import ProverSettings
+from ballotproof.model_check.runs.proving.clause_proofs import prove_clause
 from benchmarks.checking.census import list_refusals
 
 from ..model_check.induction.argument.drafts import run_here
@@ -120,3 +124,13 @@ def test_prove_names_the_refusals_of_both_stages_at_once(tmp_path):
 def test_a_queue_and_a_sorted_message_are_proved_without_loop_invariants(tmp_path):
     code, said = run_here(["prove", str(DATA / "drained_queue.py"), "--jobs=1"], tmp_path)
     assert (code, "proved for every size" in said) == (0, True), said
+
+
+@pytest.mark.slow
+def test_the_order_of_a_variant_with_a_batch_is_proved():
+    """The monitor's proof names quantifiers, and one reads a field that the loop has split off."""
+    models = [x.model for x in find_models(str(DATA / "pig_paxos.py"))]
+    proof = build_starting_proof(models[0].protocol, models, inherit=False).proof
+    result = prove_clause(proof, "order", ProverSettings(), cache=False)
+    assert result is not None
+    assert not result.unproved

@@ -1007,7 +1007,8 @@ class SymbolicEvaluator:
             return found
         if env.fields is self.before or env.after is not None:
             return self.definitions.name_formula(found)
-        earlier = replace(env, fields=self.before)
+        is_split = len(env.fields) > len(self.before)  # a loop has made fields of a node's parts
+        earlier = replace(env, fields={**env.fields, **self.before} if is_split else self.before)
         before = self.wrap_to_skip_obligations(encode)(earlier)
         return self.definitions.name_formula(found, before)
 
