@@ -67,3 +67,9 @@ def test_a_link_delays_by_size_and_drops_when_its_queue_is_full():
 def test_node_code_is_refused():
     with pytest.raises(UsageError, match="load is for"):
         check_recovery("nodes.abd", load=True)
+
+
+@pytest.mark.costly
+@pytest.mark.xfail(reason="after a broken connection, Raft repairs one lost chunk per heartbeat")
+def test_a_broken_connection_costs_at_most_a_second_copy():
+    assert check_recovery("impl.raft", load=True, seed=7300177, recoveries=1).stall is None
