@@ -140,7 +140,7 @@ def test_no_pair_of_options_and_layouts_leaves_a_stage_out_in_silence(safe, layo
     pairs = combinations(OPTIONS, 2) if layout == "one file" else zip(OPTIONS)
     for words in (" ".join(x).split() for x in pairs):
         record, (_, out) = stages_in_json(target, *words), check(target, *words)
-        assert tuple(record) == STAGES
+        assert (*record, "contract") == STAGES  # this protocol declares none
         for name, (status, reason) in record.items():
             said = re.search(rf"{status}: .*{name}.*, since {re.escape(reason[:20])}", out)
             assert status == "passed" or said, (words, name, out)
