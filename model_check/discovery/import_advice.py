@@ -45,7 +45,8 @@ def advise_on_import(error: ImportError, at: Span | None) -> str | None:
     if home := _find_home(missing, at.file, _list_bases()):
         return f"import {missing} by `from {home} import {missing}`"
     if module is None:
-        return f"the bases are in {bases.__name__}: {', '.join(_list_bases())}"
+        listed = f"the bases are in {bases.__name__}: {', '.join(_list_bases())}"
+        return listed if "node" in source else None
     classes = [k for k, x in vars(module).items() if getattr(x, "__module__", "") == source]
     if close := get_close_matches(missing, [x for x in dir(module) if x[0] != "_"], 3):
         return f"did you mean `{'` or `'.join(close)}`?"
@@ -85,7 +86,8 @@ def advise_on_loading(error: BaseException, at: Span | None) -> str | None:
 
 
 def _list_bases() -> list[str]:
-    return [x.name for x in pkgutil.iter_modules(bases.__path__) if "progress" not in x.name]
+    names = (x.name for x in pkgutil.iter_modules(bases.__path__))
+    return [x for x in names if not x.endswith(("progress", "intermediate"))]
 
 
 def _find_home(name: str, file: str, others: list[str]) -> str | None:

@@ -58,6 +58,9 @@ def build_proof_of_lemmas(lemmas: type[Protocol], models: Sequence[Model]) -> Pr
         for key, used in proof.lemmas.items()
         if key.rpartition("/")[0] in rows and key.rpartition("/")[2] in known
     }
+    own = [*lemmas_of(of)]  # a class that is its own protocol may also have those of a base's proof
+    for proof in (x for x in inherited if issubclass(of, x.protocol)):
+        own += properties_except(proof.protocol, *properties_except(proof.of))
     return Proof(
         name="lemmas",
         protocol=lemmas,
@@ -65,7 +68,7 @@ def build_proof_of_lemmas(lemmas: type[Protocol], models: Sequence[Model]) -> Pr
         instances=instances,
         network=network,
         restarts=restarts,
-        goals=properties_except(of, *lemmas_of(of)) if lemmas_of(of) else None,
+        goals=properties_except(of, *own) if own else None,
         lemmas=hints,
         last=[x for proof in inherited for x in proof.last if x in known],
         quorums_intersect=all(x.quorums_intersect for x in inherited),

@@ -794,7 +794,12 @@ class Prover:
         lowering = self.encoder_for_options(strategy.style)
         if strategy.style.by_positions:
             queries, own = lowering.queries(cell, strategy.lemmas), cell.property_name
-            return solve_in_parts(self.encoder_for_options, queries, own, strategy.resources, seed)
+
+            def encoder(style: EncodingOptions) -> QueryEncoder:
+                """Only one with the signature of the queries knows their symbols."""
+                return self.encoder_for_options(replace(style, by_depth=strategy.style.by_depth))
+
+            return solve_in_parts(encoder, queries, own, strategy.resources, seed)
         problems, special = self.build_smt_problems(lowering, cell, strategy)
         if problems and not special:
             return SolverResult(SolverAnswer.UNKNOWN)

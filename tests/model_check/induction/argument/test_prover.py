@@ -5,7 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.argument.search import ProofSearch
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.unmeetable_premises import is_premise_unmeetable
 
 from ....docs.command import run_here
 from .drafts import BACKED, RELAY, define, list_failures, prove, read_answer
@@ -184,3 +187,29 @@ def test_a_refused_step_is_reported_before_anything_is_solved(tmp_path, solved):
     )
     code, said = prove(tmp_path, define("good", GOOD), protocol=protocol)
     assert (code, "no first-order form" in said, solved) == (14, True, []), said
+
+
+ONE_CLASS = """
+from ballotproof import Cluster, lemma
+from ballotproof.proofs.nodes.raft import RaftProof
+from ballotproof.spec.nodes.raft import Raft
+
+
+class Mine(Raft):
+    is_marked: bool = False
+
+
+class Lemmas(RaftProof, Cluster[Mine]):
+    @lemma
+    def nothing(self) -> bool:
+        return True
+"""
+
+
+@pytest.mark.costly
+def test_one_class_for_a_variant_has_the_goals_of_its_base_and_can_be_tested_for_vacuity(tmp_path):
+    (file := tmp_path / "one_class.py").write_text(ONE_CLASS, "utf-8")
+    (found,) = find_proofs(str(file))
+    conditions = generate_obligations(found.proof)
+    assert sorted(conditions.goals) == ["election_safety", "state_machine_safety"]
+    assert not is_premise_unmeetable(conditions, "leaders_elected")
