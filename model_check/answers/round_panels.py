@@ -165,7 +165,10 @@ class RoundPanels:
         action, (before, after) = self._steps[number - 1].action, self._run.states[number - 1 :][:2]
         is_own = action not in (*HANDLERS, *WITHOUT_DETAIL)
         if is_own or action == "restart":
-            if changes := list(self._list_node_changes(number)):
+            changes = list(self._list_node_changes(number))
+            if not is_own and len("; ".join(changes)) > self._width - len(self._indent) - GAP:
+                changes = [self._abridge_reset(x) for x in changes]
+            if changes:
                 yield "; ".join(changes)
         else:
             for me, name in self._run.list_overwritten_logs(number):
@@ -176,6 +179,12 @@ class RoundPanels:
         if is_own:
             for x in sort_values(set(before["sent"]) - set(after["sent"])):
                 yield f"removes {format_cluster_element('sent', x)}"
+
+    def _abridge_reset(self, change: str) -> str:
+        """A restart may empty long tallies. Unless a property reads one, its name is enough."""
+        name, _, values = change.partition(": ")
+        is_emptied = values.startswith("{") and values.endswith((" -> {}", " -> set()"))
+        return f"{name} is emptied" if is_emptied and name not in self._run.read else change
 
     def _list_node_changes(self, number: int) -> Iterator[str]:
         run = self._run
