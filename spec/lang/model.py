@@ -256,7 +256,7 @@ class Model:
                     )
                     if kind is Sort and getattr(sort, "__bases__", ()) == (object,):
                         error.advised(f"write `class {shown}(Sort):`")
-                    elif kind is Sort and isinstance(sort, type) and sorts_of(protocol):
+                    elif kind is Sort and hasattr(sort, "__bases__") and sorts_of(protocol):
                         own = ", ".join(
                             f"{x.__name__}: 2" for x in sorts_of(protocol) if is_class(x, Sort)
                         )
