@@ -342,7 +342,7 @@ def test_the_command() -> None:
     arguments = ["simulate", "broken.paxos_own_value", "--engine", "native", "--seed", "3"]
     first = CliRunner().invoke(main, [*arguments, "--walks", "500", "--depth", "60", "--json"])
     assert first.exit_code == 0, first.output  # as expected
-    told = CliRunner().invoke(main, [*arguments, "--walks", "500", "--no-diagram"])
+    told = CliRunner().invoke(main, [*arguments, "--walks", "500", "--no-diagram", "--details"])
     assert " steps/s)" in told.output
     assert "--engine native takes it again" in told.output
     assert CliRunner().invoke(main, ["simulate", "voting", "--checked"]).exit_code == 64
