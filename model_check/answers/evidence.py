@@ -83,6 +83,8 @@ class ReportOnlyDetails:
     """The notes that only say how the search works. A short counterexample leaves them out."""
     pages: tuple[str, ...] = ()
     """The pages of the manual that explain a failure in the lab."""
+    costs: tuple[str, ...] = ()
+    """The notes that are the table of costs of a pass in the lab."""
     postconditions: tuple[str, ...] = ()
     """The properties of the kind ``REACHABLE`` that are TLA+ postconditions."""
     steps_cut: bool = False

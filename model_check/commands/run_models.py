@@ -498,7 +498,10 @@ class ModelCommandRunner:
                 return
         if options.quiet == alone:  # with --quiet, several models have only their summary
             brief = not (alone or options.details) and self.is_new_run_of_nodes(result)
-            echo_lines(format_result_line(result, self.paint, bounds=alone, brief=brief))
+            line = format_result_line(result, self.paint, bounds=alone, brief=brief)
+            if sys.stdout.isatty():  # a terminal would break it inside a word
+                line = "\n".join(wrap_with_hanging_indent(line, "", " " * len("FAIL   "), width()))
+            echo_lines(line)
         if result.outcome is None or result.same_as is not None:
             return
         verdict = result.outcome.verdict
@@ -576,10 +579,19 @@ class ModelCommandRunner:
                 prove = join_words(["ballotproof", "prove", results[0].found.module])
                 echo_lines(["", *wrap_with_hanging_indent(summary, "", "", width())])
                 echo_lines(f"To cover every size, run `{prove}`.")
+            if not (code or self.options.quiet):
+                self.print_costs()
             echo_lines(format_run_summary_line(results, code, self.paint))
         if left_out:
             them = "it" if left_out == 1 else "them"
             echo_lines(f"{pluralise(left_out, 'slow model')} left out; --all checks {them} too")
+
+    def print_costs(self) -> None:
+        """Print the table of costs of the last stage of the lab that has passed with one."""
+        for result in reversed(self.models.results):
+            if result.outcome and (costs := result.outcome.verdict.evidence.remarks.costs):
+                echo_lines(["", f"{result.found.identity}:", *costs, ""])
+                return
 
     def print_json(self, code: ExitCode, error: BaseException | None = None) -> None:
         seconds = time.monotonic() - self.start_s

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from dataclasses import replace
@@ -11,6 +12,7 @@ import pytest
 
 from ballotproof.lab import grader
 from ballotproof.model_check.discovery.discover import find_models
+from ballotproof.model_check.support.stage_status import showing_stages
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Execution
 
@@ -127,6 +129,26 @@ def test_another_process_gives_the_same_run(tmp_path):
     one, other = ([y for y in x.stdout.splitlines() if "states/s" not in y] for x in runs)
     assert one == other
     assert one[0].startswith("linearizable violated")
+
+
+@pytest.mark.costly
+def test_the_share_of_each_search_never_falls():
+    shown = []
+    with showing_stages(shown.append):
+        assert grade(SOLUTIONS / "raft_figure_2.py/restarts", 0.15)
+    for search in ("sampling", "faults and recoveries"):
+        shares = [int(x[1]) for text in shown if (x := re.match(rf"{search}, (\d+)% ", text))]
+        assert shares == sorted(shares)
+        assert shares[0] == 0
+    assert 90 < shares[-1] <= 100
+
+
+@pytest.mark.costly
+def test_a_whole_file_gets_the_costs_of_its_last_stage(tmp_path):
+    (tmp_path / "mine.py").write_text(read_solution("raft_figure_2"), "utf-8")
+    said = command(tmp_path, "check", "mine.py", "--effort", "0.01", "--jobs", "1").stdout
+    assert said.count("costs in simulated runs") == 1
+    assert "mine.py::Store/register:\ncosts in simulated runs" in said
 
 
 CHEAT = """

@@ -136,7 +136,7 @@ class _Grader:
             seed=seed,
             follows_dict_order=True,
         )
-        self._trials = self._steps = 0
+        self._trials = self._steps = self._planned_trials = 0
 
     def _require_interface(self, outputs: tuple[type, ...]) -> None:
         cls, requests = self._cls, self._task.requests
@@ -185,15 +185,17 @@ class _Grader:
     def run(self) -> Verdict:
         """The tables come first, since they refuse code whose runs would not repeat."""
         trials = range(max(FIRST_TRIALS, math.ceil(self._task.trials * self._effort)))
+        few = trials[: len(trials) // 10]
+        self._planned_trials = len(trials) + len(few) * (2 if self._task.restarts else 1)
         found = (
             self._search_by_rounds(most_shards=1)
             or self._run_trials(trials[:FIRST_TRIALS])
             or self._search_by_rounds(most_shards=None)
             or self._run_trials(trials[FIRST_TRIALS:])
-            or self._run_trials(trials[: len(trials) // 10], Adversary.run_repair)
+            or self._run_trials(few, Adversary.run_repair)
         )
         if found is None and self._task.restarts:
-            found = self._run_trials(trials[: len(trials) // 10], Adversary.run_comeback)
+            found = self._run_trials(few, Adversary.run_comeback)
         if found is None:
             return Holds(self._describe_pass())
         violation = Violation(found.claim.kind, found.claim.name, found)
@@ -219,7 +221,7 @@ class _Grader:
             with instance.universe(), as_in_host():
                 solution = Solution(self._cls, tuple(self._id), draws)
                 for number in range(int(share * numbers.start), int(share * numbers.stop)):
-                    report_stage("faults and recoveries", number / max(1, share * numbers.stop))
+                    report_stage("faults and recoveries", self._trials / self._planned_trials)
                     trial = Trial(task.clients, solution, self._seed << 32 | number << 3 | size)
                     reigns = REIGNS[number % len(REIGNS)] if number else 0
                     if failure := trial.run(draw, reigns, restarts=task.restarts):
@@ -261,15 +263,17 @@ class _Grader:
         )
 
     def _describe_pass(self) -> Evidence:
-        sampling = self._campaign.sampling
+        sampling, costs = self._campaign.sampling, tuple(self._describe_costs())
         notes = (
             f"safety: {sampling.describe()}",
             *([] if self._is_translated else [IN_PYTHON]),
             f"safety and progress: {self._trials:,} runs in which the faults end",
-            *self._describe_costs(),
+            *costs,
         )
         effort = "" if self._effort == 1 else f" with effort {self._effort:g}"
-        remarks = ReportOnlyDetails(caveat=f"in the grader's runs{effort}", notes=notes)
+        remarks = ReportOnlyDetails(
+            caveat=f"in the grader's runs{effort}", notes=notes, costs=costs
+        )
         return self._describe(SIZES[-1], self._steps + sampling.steps, remarks)
 
     def _describe_costs(self) -> Iterator[str]:

@@ -47,6 +47,14 @@ def test_the_help_of_a_command_fits_a_screen_and_names_real_options(on_terminal,
     assert [x for x in [*common, "--no-cache", "Examples:"] if x not in whole] == []
 
 
+def test_the_line_of_a_result_is_broken_between_words(on_terminal):
+    name = "paxos.single_decree/3-acceptors-2-ballots"
+    lines = on_terminal("check", name, "voting/3-acceptors-2-ballots").splitlines()
+    assert lines[0].startswith(f"ok     {name}:")
+    assert lines[1].startswith(" " * len("ok     "))
+    assert max(map(len, lines)) <= 80
+
+
 def test_the_whole_help_stays_available(on_terminal):
     assert "survey" not in on_terminal("--help")
     assert {*main.commands, "Exit"} <= {*on_terminal("--help-all").split()}
