@@ -106,7 +106,8 @@ from .main_command import EXIT_CODES, main
 @click.option(
     "--strict",
     is_flag=True,
-    help="Exit with 15 on vacuity: a dead action or line, or a vacuous property.",
+    help="Exit with 15 on a warning: a dead action or line, a vacuous property, or a stage that "
+    "could not run.",
 )
 @click.option(
     "--coverage", is_flag=True, help="Show how often each line of the protocol was reached."
@@ -133,10 +134,7 @@ from .main_command import EXIT_CODES, main
     "FILE.tla",
 )
 @output_file_option("--itf", "Write the counterexample as an ITF trace (one model only).")
-@output_file_option(
-    "--html",
-    "Write the result as a page that steps through the counterexample (one model only).",
-)
+@output_file_option("--html", "Write a page that steps through the first counterexample.")
 @output_file_option(
     "--figure", "Draw the first counterexample of node code for a paper: FILE.svg, or FILE.tex."
 )

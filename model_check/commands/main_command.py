@@ -78,7 +78,7 @@ SHORT_HELP = {
         "--effort FACTOR": "Sample more runs of node code, or fewer.",
         "--size SORT=N": "Check another size, such as Server=5.",
         "--property NAME": "Check only this property.",
-        "--strict": "Fail if a part of the protocol had no effect.",
+        "--strict": "Fail on a warning, such as code that never ran.",
         "--html FILE": "Write a page that steps through the counterexample.",
         "--figure FILE": "Draw it for a paper, as FILE.svg or FILE.tex.",
         "--details": "Show statistics and every counterexample.",
@@ -378,7 +378,7 @@ Exit codes; with several models the worst decides, in this order:
   1    a model does not give its expected result
   20   stopped at a limit of states, time or memory
   14   inconclusive: depth limit, sampling only, or no state to check
-  15   holds, but part of the specification had no effect (--strict)
+  15   holds, but with a warning, such as code that never ran (--strict)
   0    holds, or gives exactly the expected result
 """
 

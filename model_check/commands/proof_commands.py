@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 @click.option(
     "--auto",
     is_flag=True,
-    help="Infer the lemmas that are missing. This is implied for a file without PROOFS.",
+    help="Infer the lemmas that are missing. This is implied for a file without a proof.",
 )
 @click.option(
     "--time",
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
 )
 @output_file_option(
     "--write",
-    "With --auto: write the proof as a new Python file, which is checked without a search.",
+    "Write the inferred proof as a new Python file, which is checked without a search.",
 )
 @click.option("--force", is_flag=True, help="Let --write replace a proof that it wrote before.")
 @click.option(
@@ -167,13 +167,13 @@ if TYPE_CHECKING:
 def prove(**given: Any) -> int:
     """Prove a protocol safe for any number of nodes, ballots, terms, values and entries.
 
-    A proof is a class that extends the protocol with invariants and ghost fields, and is listed in
-    PROOFS in its file. The invariants must be inductive: they hold initially, and every action
-    preserves them. Each pair of an action and a property is a proof obligation, which Z3 must prove
-    in first-order logic.
+    A proof is a class that extends the protocol with lemmas and ghost fields. It has a @lemma, or
+    is listed in PROOFS in its file. Its invariants must be inductive: they hold initially, and
+    every action preserves them. Each pair of an action and a property is a proof obligation, which
+    Z3 must prove in first-order logic.
 
-    With --auto, the lemmas are inferred from small instances, and then proved in the same way. A
-    variant starts from the lemmas and ghost fields of its base's proof.
+    For a file without a proof, or with --auto, the lemmas are inferred from small instances, and
+    then proved in the same way. A variant starts from the lemmas and ghost fields of its base.
 
     With --bounded, the obligations are checked on the proof's finite instances, over all states
     that the types allow, reachable or not. A failure is shown as a counterexample to induction: a
@@ -199,7 +199,7 @@ def prove(**given: Any) -> int:
 
     \b
     Examples:
-      ballotproof prove mine.py --auto --write mine_proof.py
+      ballotproof prove mine.py --write mine_proof.py
       ballotproof prove paxos.single_decree
       ballotproof prove paxos.single_decree --solver both --details
       ballotproof prove mine.py::MyProof --cell accept
