@@ -218,8 +218,8 @@ ci-slow: player docs test-chosen
 
 # What has passed is kept in a folder that is named after the sources. Without git, nothing resumes.
 # The first parts use one processor each, so two run at a time, the longest first.
-PARTS := test-old-data test-wheel-versions pyright docs mypy player lint survey test-all test-nightly
-ON_ALL_PROCESSORS := survey test-all test-nightly
+PARTS := test-old-data test-wheel-versions pyright docs mypy player lint survey test-newest-python test-all test-nightly
+ON_ALL_PROCESSORS := survey test-newest-python test-all test-nightly
 SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 
 test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (several hours; PARTS= takes some)
@@ -315,6 +315,7 @@ lock: $(READY_DEV)  ## rewrite constraints.txt with the newest versions (half a 
 	{ grep '^#' constraints.txt; \
 		$(VENV)/lock/bin/pip freeze --all --exclude pip --exclude-editable | LC_ALL=C sort -f \
 		| sed -E '/^(cryptography|llvmlite)==/s/$$/; sys_platform != "darwin" or platform_machine != "x86_64"/' \
+		| sed -E '/^(contourpy|numpy|python-sat|PyYAML)==/s/$$/; python_version < "3.15"/' \
 		| sed '/^z3-solver==/s/$$/; sys_platform != "linux" or platform_machine != "aarch64"/'; } > $(VENV)/lock/new
 	mv $(VENV)/lock/new constraints.txt
 	rm -rf $(VENV)/lock

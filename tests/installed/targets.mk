@@ -1,6 +1,6 @@
 # Tests of what users install and of what they have stored. The Makefile includes this file.
 
-.PHONY: wheel test-wheel test-wheel-versions test-old-data
+.PHONY: wheel test-wheel test-wheel-versions test-newest-python test-old-data
 
 WHEEL := build/wheel
 # The oldest and the newest Python that pyproject.toml names. An item may also be an interpreter.
@@ -28,6 +28,10 @@ test-wheel-versions: wheel  ## the same, with the slow cases, on Python 3.11 and
 		"$$python" --version; \
 		$(call test_wheel,"$$python",$(WHEEL)/environment,) || exit; \
 	done
+
+test-newest-python:  ## the quick tests on Python 3.15, from PATH or made by micromamba, in an environment of their own (five minutes)
+	python=$$(tests/installed/find_python.sh $(lastword $(WHEEL_PYTHONS)) $(WHEEL)) && \
+	$(MAKE) --no-print-directory pytest VENV=build/newest-python PYTHON="$$python"
 
 test-old-data: $(READY_DEV)  ## earlier releases write objects and stores anew, today's code opens them, and their clusters are upgraded under load (about twenty minutes; needs the git history)
 	$(BIN)/python -m tests.old_data.generate $(if $(SEED),--seed $(SEED))
