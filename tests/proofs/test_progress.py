@@ -13,6 +13,7 @@ import pytest
 from msgspec import structs
 
 from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.induction.certificates import checker
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.obligations.ranking import add_ranking_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
@@ -37,6 +38,15 @@ def test_progress_is_proved(core, tmp_path):
     code, text = run_here(["prove", f"impl.{core}/progress"], tmp_path)
     assert code == 0, text
     assert "left to simulation" in " ".join(text.split())
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_the_progress_of_single_decree_paxos_is_certified(tmp_path):
+    command = ["prove", "impl.paxos.single_decree/progress", "--jobs=1", "--certify", "out"]
+    code, text = run_here(command, tmp_path)
+    assert code == 0, text
+    assert checker.main([str(tmp_path / "out")]) == 0
 
 
 def test_the_real_raft_core_keeps_the_lower_bounds():

@@ -42,7 +42,7 @@ BASES = {
     ],
 )
 def test_a_deep_bug_is_found_and_its_run_is_real(bug, name, least_nodes):
-    run = search_by_rounds(BUGS[bug], is_translated=True, effort=2).failure
+    run = search_by_rounds(BUGS[bug], is_translated=True).failure
     assert name in (None, run.violation.name)
     assert max(run.model.sizes.values()) >= least_nodes
     assert run.exceeded == []
