@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help help-all ci ci-rest ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-chosen test-release test-all durations quick-tests test-long test-nightly journeys test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help help-all ci ci-rest ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-chosen test-release test-all durations test-long test-nightly journeys test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 describe = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -181,8 +181,8 @@ test: lint  ## lint, mypy and the quick tests (about five minutes on two cores; 
 pytest: $(READY_DEV) kernels
 	$(PYTEST) -rfE $(TESTS)
 
-test-changed: lint kernels  ## the sampled tests that your uncommitted changes are likely to affect (SINCE=main)
-	$(PYTEST) --sample -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
+test-changed: lint kernels  ## two seconds of each test that your uncommitted changes may affect (SINCE=main)
+	$(PYTEST) --level quick --seconds 2 -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
 
 # All stages share the cache of tests/conftest.py, and the survey stands for one of the tests.
 ci ci-rest ci-survey test-release: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest_cache/native
@@ -246,9 +246,6 @@ journeys: $(READY_DEV) kernels  ## each pair of a base, an edit and a command of
 
 durations: $(READY_DEV)  ## record how long each test took in the last runs, in tests/levels/durations.txt (1 s)
 	$(BIN)/python -m tests.levels.durations
-
-quick-tests: $(READY_DEV) kernels  ## choose the tests of `make test` by the branches that they cover (half an hour; resumes; needs an environment of Python 3.14)
-	$(BIN)/python -m tests.levels.cover
 
 test-arm: $(READY_DEV)  ## the example `lease` and both native engines on Linux arm64, under QEMU (five minutes; needs Debian 12 for x86-64)
 	tests/packaging/arm.sh

@@ -10,8 +10,6 @@ import gc
 import os
 import signal
 import sys
-import zlib
-from collections import defaultdict
 from functools import partial
 from pathlib import Path
 
@@ -40,15 +38,10 @@ gc.set_threshold(50_000, 20, 20)
 CRITICAL_FOLDERS = ("tests/soundness/", "tests/model_check/validation/", "tests/impl/host/storage/")
 """Their tests count as marked `critical`."""
 MISMARKED = pytest.StashKey[str]()
-OUTSIDE_THE_SAMPLE = pytest.StashKey[bool]()
 
 
 def pytest_addoption(parser):
-    parser.addoption(
-        "--sample",
-        action="store_true",
-        help="run fewer random inputs, and only the cases that their markers select",
-    )
+    parser.addoption("--sample", action="store_true", help="draw fewer random inputs")
 
 
 @pytest.fixture(scope="session")
@@ -80,25 +73,17 @@ def case_id(item):
     return item.name.partition("[")[2][:-1]
 
 
-def marker_arguments(item, name):
-    marker = item.get_closest_marker(name)
-    return () if marker is None else marker.args
-
-
 def is_critical(item):
     return bool(item.get_closest_marker("critical")) or item.nodeid.startswith(CRITICAL_FOLDERS)
 
 
-def describe_wrong_markers(cases):
-    test, ids = cases[0], {case_id(case) for case in cases}
-    count, *named = marker_arguments(test, "sampled") or (1,)
-    if unknown := {*named, *marker_arguments(test, "nightly_cases")} - ids:
-        return f"a marker names the case {min(unknown)!r}, which this test does not have"
-    if count < max(1, len(named)):
-        return "`sampled` takes a number of cases, at least 1, and then the ids of some of them"
-    if is_critical(test) and all(case.get_closest_marker("costly") for case in cases):
-        return "a critical test keeps a quick case; replace `costly` with `sampled(1)`"
-    return None
+def keep_on_named_cases(marker, cases):
+    unknown = set(marker.args) - set(map(case_id, cases))
+    for case in cases:
+        if case_id(case) not in marker.args:
+            case.own_markers.remove(marker)
+        if unknown:
+            case.stash[MISMARKED] = f"`{marker.name}` names {min(unknown)!r}, which is no case here"
 
 
 @pytest.hookimpl(wrapper=True)
@@ -106,42 +91,15 @@ def pytest_pycollect_makeitem():
     """Here all cases of a test are known, whichever of them the command line selects."""
     cases = yield
     if isinstance(cases, list) and cases and isinstance(cases[0], pytest.Function):
-        wrong = describe_wrong_markers(cases)
-        for case in cases:
-            case.stash[MISMARKED] = wrong
-            if case_id(case) in marker_arguments(case, "nightly_cases"):
-                case.add_marker(pytest.mark.nightly)
+        for marker in list(cases[0].iter_markers("nightly")):
+            if marker.args:
+                keep_on_named_cases(marker, cases)
     return cases
 
 
 def pytest_runtest_setup(item):
     if wrong := item.stash.get(MISMARKED, None):
         pytest.fail(f"{wrong} (see tests/README.md)", pytrace=False)
-
-
-def cases_outside_the_sample(items):
-    """Choose by a hash of the name: every n-th case could always miss one value of a parameter."""
-    left_out, sampled = set(), defaultdict(list)
-    for item in items:
-        if item.get_closest_marker("costly") and not item.stash.get(MISMARKED, None):
-            left_out.add(item)
-        elif item.get_closest_marker("sampled") and not item.get_closest_marker("slow"):
-            sampled[item.nodeid.partition("[")[0]].append(item)
-    for cases in sampled.values():
-        count, *named = marker_arguments(cases[0], "sampled")
-        cases.sort(key=lambda case: (case_id(case) not in named, zlib.crc32(case.name.encode())))
-        left_out.update(cases[max(1, count) :])
-    return left_out
-
-
-@pytest.hookimpl(tryfirst=True)  # before `-k` selects
-def pytest_collection_modifyitems(config, items):
-    left_out = cases_outside_the_sample(items)
-    for item in left_out:
-        item.stash[OUTSIDE_THE_SAMPLE] = True
-    if config.getoption("sample", False):
-        config.hook.pytest_deselected(items=list(left_out))
-        items[:] = [item for item in items if item not in left_out]
 
 
 def pytest_collection_finish(session):

@@ -14,7 +14,6 @@ REFUSED = {"names": 85, "places": 76, "helpers": 58, "all": 85}
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2, "all", "helpers")
 @pytest.mark.parametrize("family", FAMILIES)
 def test_a_sample_is_refused_or_agrees(family: str) -> None:
     refused = REFUSED[family]

@@ -192,7 +192,6 @@ def value_of(p: Property) -> Expr:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("found", cases(covering(MODELS)))
 def test_in_given_states(found: FoundModel) -> None:
     both = InGivenStates(found.model)
@@ -329,8 +328,7 @@ def asked(
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "detector/a-slow-network-accuracy")
-@pytest.mark.nightly_cases(
+@pytest.mark.nightly(
     "broken.fast_paxos_o4_all_ballots/3-acceptors-a-fast-ballot-and-two-classic-ones",
     "broken.logless_no_oplog_commitment/3-servers-2-terms-2-changes-log-1",
     "broken.raft_figure_8/3-servers-4-terms-log-1-1-message-in-flight",
@@ -372,8 +370,7 @@ def quick_end(f: FoundModel) -> bool:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
-@pytest.mark.nightly_cases(
+@pytest.mark.nightly(
     "broken.raft_config_at_apply/3-servers-2-terms-log-4-1-restart-guided",
     "broken.raft_early_joint_exit/3-servers-2-terms-log-2-two-are-removed",
     "broken.raft_joint_new_majority/3-servers-2-terms-log-1-two-are-removed",
@@ -424,7 +421,6 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundMod
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("found", of_kind("safe", quick_safe, QUICK_OR_COVERING))
 @pytest.mark.nightly
 def test_finds_nothing_where_breadth_first_finds_nothing(found: FoundModel) -> None:

@@ -176,9 +176,6 @@ def has_formulas(model: Model) -> bool:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(
-    7, "bags", "loops over a computed range", "mapped sequences", "recursion to a stated depth"
-)
 @pytest.mark.parametrize("name", EXAMPLES)
 def test_a_construct(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     example = EXAMPLES[name]
@@ -197,7 +194,6 @@ def test_a_construct(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
 @pytest.mark.parametrize(("example", "code"), [
     ("self.group = frozenset({the(self.group | {a})})", "BP516"),

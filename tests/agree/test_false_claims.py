@@ -242,7 +242,6 @@ def test_every_sort_in_a_message(network):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("sort", "use"),
     [

@@ -39,7 +39,6 @@ def test_a_slice_of_the_soak() -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", FAULTS)
 def test_a_wrong_encoding_is_found_without_translation_validation(
     name: str, monkeypatch: pytest.MonkeyPatch

@@ -132,14 +132,12 @@ def compare(found: FoundModel, explore: int, count: int) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(12)
 @pytest.mark.parametrize("found", cases(MODELS))
 def test_first_states_and_a_sample(found: FoundModel) -> None:
     compare(found, explore=1_000, count=12)
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("found", CONSTRUCTS, ids=lambda f: f.slug)
 def test_every_construct(found: FoundModel) -> None:
     """A protocol that uses every construct of the language, under each kind of network."""

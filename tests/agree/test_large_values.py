@@ -23,7 +23,6 @@ THIRD = MOST // 3
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(9)
 @pytest.mark.parametrize(
     "code", [InterpretedProgram, pytest.param(CHECKED, marks=pytest.mark.slow)]
 )

@@ -122,7 +122,6 @@ def by_all_engines(text):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(5, "options of records", "sets")
 @pytest.mark.parametrize("kind", SORTS)
 def test_a_wider_value_may_be_compared_looked_for_and_taken_out(kind):
     uses = [u for u in USES if not ("overlap" in kind and u.startswith("self.ys"))]
@@ -132,7 +131,6 @@ def test_a_wider_value_may_be_compared_looked_for_and_taken_out(kind):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(8)
 @pytest.mark.parametrize("use", STORES)
 @pytest.mark.parametrize("kind", ["option", "pair"])
 def test_none_is_not_stored_where_the_type_has_none(kind, use):

@@ -182,14 +182,12 @@ def agree(
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(5, "every_construct/variant", "raft.logless/2-servers-2-terms-2-changes")
 @pytest.mark.parametrize("found", cases(covering(MODELS)) + CONSTRUCTS, ids=lambda f: f.identity)
 def test_generated_source_agrees_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), InterpretedProgram, checked=True)
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "raft.election/3-servers-1-term-1-restart")
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_machine_code_agrees_with_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped_models() if f.identity == identity]
@@ -228,9 +226,6 @@ def test_random_specifications_agree(sample: bool) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(
-    9, "a field is None again after a test", "an index below zero that is known beforehand"
-)
 @pytest.mark.parametrize("name", AGREE)
 def test_specifications_on_which_engines_once_disagreed(name: str) -> None:
     with loaded(module(AGREE[name])) as (model,):

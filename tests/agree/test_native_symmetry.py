@@ -111,7 +111,6 @@ def agree(
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("found", ONE_OF_EACH[::3] + CONSTRUCTS, ids=lambda f: f.identity)
 def test_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), InterpretedProgram)
@@ -125,7 +124,6 @@ def test_more_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("identity", "orbits"), WHOLE)
 def test_orbits_add_up(identity: str, orbits: int) -> None:
     """By machine code, to the end: the states of all orbits are all states."""
@@ -182,7 +180,7 @@ REFUSED = (1077, 1084, 1140, 1142, 1152)
 """The seeds that the native engine refuses under the line limit of the next test."""
 
 
-@pytest.mark.nightly_cases("1075", "1100", "1125", "1150", "1175")
+@pytest.mark.nightly("1075", "1100", "1125", "1150", "1175")
 @pytest.mark.slow
 @pytest.mark.parametrize("start", range(1_000, 1_200, 25))
 def test_more_random_specifications_agree(start: int, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -243,11 +241,6 @@ def lawful(model: Model, states: int) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(
-    8,
-    "paxos.egalitarian/2-replicas-2-commands-1-ballot",
-    "raft.logless/2-servers-2-terms-2-changes",
-)
 @pytest.mark.parametrize("found", ONE_OF_EACH + CONSTRUCTS, ids=lambda f: f.identity)
 def test_one_representative_for_each_orbit(found: FoundModel) -> None:
     try:

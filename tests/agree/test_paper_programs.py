@@ -19,7 +19,6 @@ DATA = Path(__file__).parents[1] / "data" / "as_python"
 ENGINES = ["interpreter", "inlined", "native", "step", "circuit", "first-order"]
 
 
-@pytest.mark.costly
 def test_a_sample_of_programs_agrees():
     expected = {"refused": 2} | {f"{x}: agrees": 18 for x in ENGINES}
     for engine, count in (("circuit", 1), ("first-order", 6)):
@@ -34,7 +33,6 @@ def test_a_local_may_become_none_or_get_another_type():
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("number", range(15))
 def test_each_kind_of_handler_agrees(number):
     """The states that are left out have a tie."""
@@ -44,7 +42,6 @@ def test_each_kind_of_handler_agrees(number):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "program",
     [
@@ -73,7 +70,6 @@ WRITTEN = re.findall(
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("name", "expected", "text"), WRITTEN, ids=[x[0] for x in WRITTEN])
 def test_a_written_handler_is_read_as_far_as_recorded(name, expected, text):
     """In the states that are left out, it has a tie or a repeated key."""
@@ -86,13 +82,11 @@ def test_a_batch_that_triggers_twice_leaves_an_obligation_open():
     assert check_handler(f"{loop}self.last = 1;\t\t\tself.acks.clear()") == "agrees in 0 states"
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("name", ["fast_paxos_bug", "pig_paxos", "starred_median"])
 def test_a_protocol_is_compiled_and_read_as_it_stands(name):
     assert list_refusals(DATA / f"{name}.py") == []
 
 
-@pytest.mark.costly
 def test_a_loop_of_the_base_is_refused_at_the_line_of_the_variant():
     (refusal,) = list_refusals(DATA / "restarted_snapshot.py")
     assert refusal.tools == ("prove",)
@@ -112,7 +106,6 @@ def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path
     assert "parameter of the action" not in refusal.cause
 
 
-@pytest.mark.costly
 def test_prove_names_the_refusals_of_both_stages_at_once(tmp_path):
     program = "x = round(r.start);self.last = x;while self.done < 2:;\tself.done += 2"
     (tmp_path / "both.py").write_text(write_node(program), encoding="utf-8")
@@ -120,7 +113,6 @@ def test_prove_names_the_refusals_of_both_stages_at_once(tmp_path):
     assert ["BP304" in said, "while self.done" in said, "self.last = x" in said] == [1, 1, 0]
 
 
-@pytest.mark.costly
 def test_a_queue_and_a_sorted_message_are_proved_without_loop_invariants(tmp_path):
     code, said = run_here(["prove", str(DATA / "drained_queue.py"), "--jobs=1"], tmp_path)
     assert (code, "proved for every size" in said) == (0, True), said

@@ -211,7 +211,6 @@ def test_all_engines_agree_for_long(part: int) -> None:
     assert population.asked > count // 2, population
 
 
-@pytest.mark.costly
 def test_the_texts_are_well_typed(tmp_path: Path) -> None:
     """mypy --strict accepts them. Left out are comparisons and branches that it finds pointless, of
     which random text has many, and what it says of code that it knows will never run."""

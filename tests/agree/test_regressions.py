@@ -840,12 +840,6 @@ def module(text: str) -> str:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(
-    16,
-    "a slice from below zero on the side that is not taken",
-    "no initial state",
-    "what branches leave is joined",
-)
 @pytest.mark.parametrize("name", AGREE)
 def test_engines_agree(name: str) -> None:
     with loaded(module(AGREE[name])) as models:

@@ -69,7 +69,6 @@ def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("in_small_steps")
 @pytest.mark.parametrize(
     "identity",
@@ -87,7 +86,6 @@ def test_figures_do_not_depend_on_the_number_of_shards(identity: str) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [2, 3])
 def test_machine_code_with_every_access_checked(threads: int) -> None:
     for identity in ("paxos.single_decree/3-acceptors-2-ballots", "raft.election/3-servers-1-term"):
@@ -122,7 +120,6 @@ def test_a_counterexample_is_as_short_as_that_of_one_thread() -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("in_small_steps")
 @pytest.mark.parametrize("threads", [1, 2, 3])
 def test_limits_are_exact(threads: int) -> None:
@@ -136,7 +133,6 @@ def test_limits_are_exact(threads: int) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [2, 3])
 def test_shards_work_together_until_shortly_before_a_limit(threads, monkeypatch) -> None:
     monkeypatch.setattr(program_search, "BOX", 1)

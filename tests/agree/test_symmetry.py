@@ -41,7 +41,6 @@ def by_orbit(found: FoundModel) -> tuple[Interpreter, Exploration]:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "commit.two_phase/3-resource-managers-80-6")
 @pytest.mark.parametrize(("identity", "orbits", "permutations"), ORBITS)
 def test_orbits(identity: str, orbits: int, permutations: int) -> None:
     found = MODELS[identity]
@@ -67,7 +66,6 @@ BUGS = [
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("found", cases(BUGS))
 def test_bugs_are_found_at_the_same_length(found: FoundModel) -> None:
     _, explored = by_orbit(found)

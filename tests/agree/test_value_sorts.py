@@ -81,7 +81,6 @@ BODIES = {
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize("unrolled_lines", [code_writer.WRITTEN_OUT, 0])
 @pytest.mark.parametrize("name", BODIES)
 def test_engines_agree(name, unrolled_lines, monkeypatch):

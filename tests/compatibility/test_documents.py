@@ -14,7 +14,6 @@ from .documents import documents
 from .samples import DATA, VERSIONS, copied
 
 
-@pytest.mark.sampled(1, "version_4")
 @pytest.mark.parametrize("version", VERSIONS)
 def test_every_field_is_there(version: str, tmp_path: Path) -> None:
     with copied(tmp_path, version):

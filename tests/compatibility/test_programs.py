@@ -8,7 +8,7 @@ from .programs import recorded, result_of
 def cases():
     for version in ("version_4", "version_5", "version_6", "version_7"):
         for command in recorded(version):
-            marks = [] if command == "python hosts.py" else [pytest.mark.costly]
+            marks = []
             if command.startswith(("prove raft", "prove decree")):
                 marks = [pytest.mark.slow, pytest.mark.nightly]
             yield pytest.param(version, command, marks=marks, id=f"{version} {command}")

@@ -66,7 +66,6 @@ def test_the_setting_chooses_the_release_for_any_import(line, tmp_path):
         load("2")
 
 
-@pytest.mark.costly
 def test_one_command_checks_both_releases_and_names_the_weaker_model(monkeypatch):
     monkeypatch.chdir(DATA)
     files = "version_4/programs/multi_model.py version_5/programs/multi_model.py"

@@ -37,7 +37,7 @@ def test_every_name_that_a_saved_proof_may_import_is_there(file):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("abd_copy", "own_raft")
+@pytest.mark.nightly("abd_copy", "own_raft")
 @pytest.mark.parametrize("name", NAMES)
 def test_it_is_proved(name):
     said = run_python("-m", "ballotproof", "prove", f"{name}_proof.py", "--no-cache", "--jobs", "1")

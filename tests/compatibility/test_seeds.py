@@ -35,7 +35,6 @@ def test_a_seed_of_each_kind_of_run() -> None:
     assert [(r.events, r.applied) for r in results] == expected
 
 
-@pytest.mark.costly
 def test_a_cluster_that_removes_a_server() -> None:
     """With the repetitions of 0.4.0 and 0.5.0, the values were 4910, 86 and 1."""
     run = SoakRun(7, traced=False)

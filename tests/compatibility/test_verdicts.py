@@ -11,7 +11,7 @@ RECORDED = json.loads((DATA / "version_7" / "verdicts.json").read_bytes())
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases(*COMMANDS[3:])
+@pytest.mark.nightly(*COMMANDS[3:])
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_verdict_is_as_recorded(command, tmp_path):
     assert verdict_of(command, tmp_path) == RECORDED[command]

@@ -15,7 +15,6 @@ from ..model_check.golden import check
 from .wrong import CASES, code_of, mistakes_in, relative
 
 
-@pytest.mark.sampled(111)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_a_mistake_is_reported_in_full(case: Path) -> None:
     for error in mistakes_in(case):
@@ -46,7 +45,6 @@ def placeholders(diagnostic: Diagnostic) -> set[str]:
     return {name for _, name, _, _ in parsed if name is not None}
 
 
-@pytest.mark.costly
 def test_a_report_fills_what_its_text_leaves_open() -> None:
     """Read off the sources: the reports that no case raises are checked too."""
     wrong, used = [], set()

@@ -28,7 +28,6 @@ SEED = 1998
 BATCH = 50
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("batch", range(4))
 def test_a_mutant_is_read_or_refused(batch: int, tmp_path: Path) -> None:
     texts = list(specifications(SPEC))

@@ -17,7 +17,6 @@ from api_reference import list_entries, render_docstring
 PAGES = sorted((DOCS / "reference" / "api").glob("*.md"))
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_every_public_name_is_described(page):
     (module,) = re.findall(r"\{api\} (\S+)", page.read_text(encoding="utf-8"))
@@ -25,7 +24,6 @@ def test_every_public_name_is_described(page):
     assert set(sys.modules[module].__all__) - described == set()
 
 
-@pytest.mark.costly
 def test_a_signature_has_every_parameter():
     entries = {x.name: x for x in list_entries("ballotproof")}
     for name in ("check", "prove", "Model", "Proof", "Ranking", "Recorder"):

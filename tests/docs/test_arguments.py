@@ -24,7 +24,6 @@ TWINS = {
 """For each protocol of the gallery, an unsafe edit and a lemma that it breaks."""
 
 
-@pytest.mark.costly
 def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
     """The solver and the sampler may choose other values, so the states are not compared."""
     shutil.copy(HOW_TO / "argument/dependencies.py", tmp_path)
@@ -43,7 +42,7 @@ def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("caspaxos", "omnipaxos", "ben_or", "tendermint")
+@pytest.mark.nightly("caspaxos", "omnipaxos", "ben_or", "tendermint")
 @pytest.mark.parametrize("name", TWINS)
 def test_a_proof_of_the_gallery_is_certified_and_its_unsafe_twin_is_not_proved(name, tmp_path):
     shutil.copytree(HOW_TO / "gallery", tmp_path, dirs_exist_ok=True)

@@ -72,7 +72,6 @@ def test_lemmas_are_current(page):
         assert text == current, "UPDATE_GOLDEN=1 rewrites it; see that the prose still fits"
 
 
-@pytest.mark.sampled(6)
 @each_experiment
 def test_the_run_violates_a_property_only_after_the_edit(page, experiment):
     if UPDATE:
@@ -151,7 +150,7 @@ def test_useless_code_misses_a_goal(edit, monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases(*(x[0] for x in book_edits.HARMLESS if not x[0].startswith("13")))
+@pytest.mark.nightly(*(x[0] for x in book_edits.HARMLESS if not x[0].startswith("13")))
 @each_edit(book_edits.HARMLESS)
 def test_a_harmless_edit_passes_but_is_not_called_proved(edit, monkeypatch):
     monkeypatch.setattr("book_checker.GUIDED_STEPS", 10_000)
@@ -170,7 +169,6 @@ def test_a_harmless_edit_passes_but_is_not_called_proved(edit, monkeypatch):
     ],
     ids=["in a search", "at the start", "in a random run", "in the state machine"],
 )
-@pytest.mark.sampled(1, "at the start")
 def test_a_python_error_is_shown_at_its_line(editor, old, new):
     answer = judge(editor, old, new)
     (error,) = answer["diagnostics"]
@@ -178,7 +176,6 @@ def test_a_python_error_is_shown_at_its_line(editor, old, new):
     assert answer["headline"].startswith(f"line {error['line']}: NameError")
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("scenario", "name"),
     [

@@ -48,7 +48,6 @@ def test_our_preact_is_the_published_one():
     assert ours.partition("*/\n")[2].strip() == published.splitlines()[0]
 
 
-@pytest.mark.costly
 def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
     check(Lease, {Client: 2}).save(tmp_path / "run.html")
     tab.goto((tmp_path / "run.html").as_uri())
@@ -77,7 +76,6 @@ def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
     expect(tab.locator("li:visible")).to_have_count(4)
 
 
-@pytest.mark.costly
 def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
     file = tmp_path / "notebook.html"
     file.write_text(
@@ -90,7 +88,6 @@ def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
 
 
 # ----------------------------------------------------------------------------------- explorer
-@pytest.mark.costly
 def test_the_explorer_crashes_heals_and_breaks_the_invariant(tab, tmp_path):
     world = explorer_of("examples.seat/two-offices-and-a-key").page_data_with_all_states(500)
     markup = "</script><img src=x>"
@@ -136,7 +133,6 @@ def site(browser, tmp_path_factory):
         yield address
 
 
-@pytest.mark.costly
 def test_the_front_page_leads_on_from_its_first_screen_and_opens_at_the_violation(tab, site):
     tab.emulate_media(reduced_motion="reduce")
     tab.goto(site)
@@ -149,7 +145,6 @@ def test_the_front_page_leads_on_from_its_first_screen_and_opens_at_the_violatio
     tab.emulate_media(reduced_motion="no-preference")
 
 
-@pytest.mark.costly
 def test_a_narrated_run_invites_explains_and_shows_roles(tab, site):
     tab.goto(f"{site}/tutorial/break_raft.html")
     run = tab.locator("#run")
@@ -168,7 +163,6 @@ def test_a_narrated_run_invites_explains_and_shows_roles(tab, site):
     expect(run.locator(".end strong")).to_have_text("election_safety is false after 10 steps")
 
 
-@pytest.mark.costly
 def test_a_lesson_in_both_languages(tab, site):
     tab.goto(f"{site}/{LESSON}.html")
     tab.locator("#run").press("ArrowRight")  # the next step, not the next page
@@ -183,7 +177,6 @@ def test_a_lesson_in_both_languages(tab, site):
     assert not too_wide(tab)
 
 
-@pytest.mark.sampled(1, "longer than a piece")
 @pytest.mark.parametrize(
     ("language", "query", "found"),
     [
@@ -198,7 +191,6 @@ def test_search(tab, site, language, query, found):
     expect(tab.locator(f"#search-results a[href^='{found}.html']").first).to_be_visible()
 
 
-@pytest.mark.costly
 def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
     with browser.new_page(java_script_enabled=False) as plain:
         plain.goto(f"{site}/tutorial/break_raft.html")
@@ -214,7 +206,6 @@ def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
     assert (code, "election_safety" in text) == (12, True)
 
 
-@pytest.mark.costly
 def test_a_build_without_pyodide_keeps_the_code_and_the_recorded_run(tab, site):
     tab.goto(f"{site}/tutorial/break_raft.html")
     expect(tab.locator(".highlight-python")).to_contain_text("def grants")
@@ -224,7 +215,6 @@ def test_a_build_without_pyodide_keeps_the_code_and_the_recorded_run(tab, site):
     expect(tab.locator("article")).to_contain_text("built without the editor")
 
 
-@pytest.mark.costly
 def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch):
     monkeypatch.syspath_prepend(DOCS / "_ext")
     from proof_pages import in_a_frame, render_svg, supports  # noqa: PLC0415  # now on the path
@@ -242,7 +232,6 @@ def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch
     assert 700 < tab.locator("svg").bounding_box()["width"] < 1000
 
 
-@pytest.mark.costly
 @with_modules
 def test_axe_finds_nothing_serious(tab, site):
     tab.goto(f"{site}/{LESSON}.html#run=3&explore=0_1")

@@ -30,7 +30,6 @@ def free_ports(count):
 
 # Python 3.11.2's ssl leaves its new socket open if a killed server resets it before the handshake.
 @pytest.mark.filterwarnings("ignore:unclosed <ssl.SSLSocket(?!.*raddr):ResourceWarning")
-@pytest.mark.costly
 def test_the_lesson(tmp_path, request):
     lesson = blocks(DOCS / "tutorial" / "10_cluster.md")
     lines = (line for block in lesson for line in block.text.splitlines())

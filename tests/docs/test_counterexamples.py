@@ -102,10 +102,7 @@ def printed(found: FoundModel) -> str:
     return "\n".join(lines[2:]).strip("\n").replace(f"{ROOT}/", "") + "\n"
 
 
-@pytest.mark.sampled(4)
-@pytest.mark.nightly_cases(
-    "broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes"
-)
+@pytest.mark.nightly("broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes")
 @pytest.mark.parametrize("found", [case(found) for found in refuted()])
 def test_found_again(found: FoundModel) -> None:
     real = printed(found)
@@ -135,7 +132,6 @@ def test_nothing_is_left_over() -> None:
     assert {f.name for f in RECORDED.glob("*")} <= {file_of(f).name for f in refuted()}
 
 
-@pytest.mark.costly
 def test_the_machine_makes_no_difference(monkeypatch: pytest.MonkeyPatch) -> None:
     """A search large enough to be divided finds the recorded counterexample with any number of
     processors, though three threads left to themselves would find another one."""

@@ -74,17 +74,17 @@ WITH_PYTHON = [
 ]
 WORKED_EXAMPLES = {
     "how_to/case_study": pytest.mark.slow,
-    "how_to/check": pytest.mark.costly,
-    "how_to/ci": pytest.mark.costly,
-    "how_to/explore": pytest.mark.costly,
-    "how_to/faults": pytest.mark.costly,
-    "how_to/library": pytest.mark.costly,
-    "how_to/nodes": pytest.mark.costly,
-    "how_to/patterns": pytest.mark.costly,
-    "how_to/progress": pytest.mark.costly,
-    "how_to/scenarios": pytest.mark.costly,
-    "how_to/simulate": pytest.mark.costly,
-    "how_to/slow": pytest.mark.costly,
+    "how_to/check": (),
+    "how_to/ci": (),
+    "how_to/explore": (),
+    "how_to/faults": (),
+    "how_to/library": (),
+    "how_to/nodes": (),
+    "how_to/patterns": (),
+    "how_to/progress": (),
+    "how_to/scenarios": (),
+    "how_to/simulate": (),
+    "how_to/slow": (),
     "how_to/variant": pytest.mark.slow,
 }
 KEEPS_EDITS = {"how_to/case_study"}
@@ -126,7 +126,6 @@ def imported(file: Path) -> ModuleType:
     return module
 
 
-@pytest.mark.costly
 def test_python_is_typed(written: Path) -> None:
     """The Python of all pages and the Sphinx extensions pass mypy --strict."""
     folders = [written, DOCS / "_ext", DOCS / "_playground", DOCS / "_playground" / "python"]
@@ -137,7 +136,6 @@ def test_python_is_typed(written: Path) -> None:
     assert result.returncode == 0, result.stdout + result.stderr
 
 
-@pytest.mark.sampled(2, "reference/language", "tutorial/13_node")
 @pytest.mark.parametrize("page", WITH_PYTHON)
 def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> None:
     """Every model of a page yields what it is expected to."""
@@ -158,7 +156,6 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
 
 
 # ------------------------------------------------------------------------------------ console
-@pytest.mark.sampled(5, "reference/proving", "tutorial/9_proof")
 @pytest.mark.parametrize("page", WITH_SESSIONS)
 def test_console(page: Path, tmp_path: Path) -> None:
     """Each command prints what the page shows; files that one writes are there for the next."""

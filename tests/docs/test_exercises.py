@@ -6,8 +6,6 @@ import re
 import shlex
 import textwrap
 
-import pytest
-
 from .command import run_here
 from .pages import DOCS
 
@@ -23,7 +21,6 @@ def marked(folders, name, text, command):
     return run_here(shlex.split(command)[1:], folder)[1]
 
 
-@pytest.mark.costly
 def test_repair_paxos_and_break_it_again(tmp_path_factory, tmp_path):
     def mark(text):
         return marked(tmp_path_factory, "my_paxos.py", text, "ballotproof check my_paxos.py")

@@ -90,7 +90,6 @@ def check(target, options, *replacements):
     return check_source(text, goal=goal)
 
 
-@pytest.mark.sampled(4, "8_your_own")
 @pytest.mark.parametrize("lesson", ANSWERS)
 def test_an_exercise_starts_unsolved_and_its_answer_solves_it(lesson):
     for editor, answer in zip(exercises(lesson), ANSWERS[lesson], strict=True):
@@ -98,14 +97,12 @@ def test_an_exercise_starts_unsolved_and_its_answer_solves_it(lesson):
         assert check(*editor, *answer)["unmet_goal"] == ""
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize(("lesson", "replacement"), WRONG_ANSWERS)
 def test_a_wrong_answer_does_not_solve_an_exercise(lesson, replacement):
     (editor,) = exercises(lesson)
     assert check(*editor, replacement)["unmet_goal"]
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize(("lesson", "rule", "old", "new"), BUGS)
 def test_the_model_of_an_editor_is_large_enough_to_show_a_bug(lesson, rule, old, new):
     (editor,) = (editor for editor in editors(lesson) if editor[1].get("rule") == rule)
@@ -113,7 +110,6 @@ def test_the_model_of_an_editor_is_large_enough_to_show_a_bug(lesson, rule, old,
     assert answer["status"] == "violated", answer["report"]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("lesson", "old", "new"),
     [
@@ -134,7 +130,6 @@ def editors_of_rules():
                 yield target, rule, text.rstrip()
 
 
-@pytest.mark.costly
 def test_every_editor_finds_every_known_bug_of_its_rule():
     """The search is cut short where a recorded run must do the work."""
     pasted = set()
@@ -153,7 +148,6 @@ def test_every_editor_finds_every_known_bug_of_its_rule():
     assert pasted >= {"NoPrevCheck", "NoStepDown", "UpToDateLengthOnly", "VoteNeverReset"}
 
 
-@pytest.mark.costly
 def test_a_correct_rule_allows_no_recorded_counterexample():
     for target, rule, _ in editors_of_rules():
         if find_known_bugs(*find_models(target), [rule]):

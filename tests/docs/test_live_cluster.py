@@ -61,7 +61,6 @@ def play_until(cluster, event):
     seek(cluster, time)
 
 
-@pytest.mark.costly
 def test_the_recording_plays_by_keyboard_in_a_build_without_python(tab, cluster):
     expect(cluster.locator(".clock")).to_have_text("0 ms")
     cluster.get_by_role("button", name="next event").press("Enter")
@@ -78,7 +77,6 @@ def test_the_recording_plays_by_keyboard_in_a_build_without_python(tab, cluster)
     assert not too_wide(tab)
 
 
-@pytest.mark.costly
 def test_without_reduced_motion_it_plays_to_the_end_of_the_recording(tab, site):
     tab.goto(site)
     tab.get_by_label("speed").select_option("1")
@@ -87,7 +85,6 @@ def test_without_reduced_motion_it_plays_to_the_end_of_the_recording(tab, site):
     expect(tab.locator(".mode")).to_contain_text("This is a recording.")
 
 
-@pytest.mark.costly
 def test_without_scripts_the_recording_is_a_table(browser, site):
     with browser.new_page(java_script_enabled=False) as plain:
         plain.goto(site)
@@ -95,7 +92,6 @@ def test_without_scripts_the_recording_is_a_table(browser, site):
         expect(row.locator("td").first).to_have_text("crashed, term 1log [t1 t1]")
 
 
-@pytest.mark.costly
 def test_the_recording_of_paxos_has_a_duel_and_then_one_value(tab, cluster, site):
     tab.goto(site.replace("live_cluster", "live_paxos"))
     seek(cluster, 200)
@@ -106,7 +102,6 @@ def test_the_recording_of_paxos_has_a_duel_and_then_one_value(tab, cluster, site
     assert not too_wide(tab)
 
 
-@pytest.mark.costly
 @with_modules
 def test_axe_finds_nothing_serious(tab, cluster):
     seek(cluster, 970)

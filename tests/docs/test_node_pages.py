@@ -55,7 +55,6 @@ def test_a_constant_picks_one_node(tmp_path):
         assert code == 0, said
 
 
-@pytest.mark.costly
 def test_a_constant_map_of_leaders_is_proved(tmp_path):
     first = next(x.text for x in blocks(DOCS / "how_to" / "nodes.md") if x.language == "python")
     for old, new in {
@@ -77,7 +76,6 @@ def test_a_constant_map_of_leaders_is_proved(tmp_path):
     assert code == 0, said
 
 
-@pytest.mark.costly
 def test_the_second_process_of_the_roles_is_a_client(tmp_path):
     roles = next(x.text for x in blocks(DOCS / "how_to" / "nodes.md") if "class User" in x.text)
     file = tmp_path / "roles.py"
@@ -92,7 +90,6 @@ BUG = "self.won(self.term)  # the bug: the term may have changed meanwhile"
 ADVANCE = "loop.run_until_idle(); loop.now_s += 1; loop.run_until_idle()\n        for effect"
 
 
-@pytest.mark.sampled(1, "as shown")
 @pytest.mark.parametrize(
     ("edits", "code", "verdict"),
     [
@@ -125,7 +122,6 @@ def test_the_recipe_for_asyncio(edits, code, verdict, tmp_path):
     assert (found, verdict in said) == (code, True), said
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "line", ["self.inputs = (Loop(),)", "self.inputs = (main(),)", "asyncio.run(main())"]
 )
@@ -158,7 +154,6 @@ def test_the_report_of_the_stages_has_the_lines_that_the_guide_shows(tmp_path):
         assert re.search(re.sub(r"\d[\d,]*\d|\d", r"[\\d,]+", re.escape(line)), said), said
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("file", "heading"),
     [("my_raft.py", "Change one rule"), ("thesis.py", "Change the rules of membership")],
@@ -178,7 +173,6 @@ def assert_has_lines(said, shown):
         assert re.search(pattern.replace(r"\ s", r"\ (s|min)"), said), said
 
 
-@pytest.mark.costly
 def test_the_first_proof_is_certified_as_its_guide_shows(tmp_path):
     found = [*blocks(DOCS / "how_to" / "prove.md")]
     commands, shown = (next(x.text for x in found if x.language == y) for y in ("sh", "text"))

@@ -98,7 +98,7 @@ def test_the_playground_samples_node_code_and_grades_the_lab(call_all):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("check_edit")
+@pytest.mark.nightly("check_edit")
 @pytest.mark.parametrize("check", ["check_scenario", "check_edit"])
 def test_every_unedited_experiment_passes(call_all, check):
     requests = {
@@ -111,7 +111,7 @@ def test_every_unedited_experiment_passes(call_all, check):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("others")
+@pytest.mark.nightly("others")
 @pytest.mark.parametrize("part", ["node code and lessons", "others"])
 def test_every_example_of_the_playground_starts(call_all, part):
     requests = {

@@ -35,7 +35,6 @@ def check_edit(target, rules, old="", new="", **options):
     return source, check_source(file, source["file"], source["model"], **options)
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("target", "rules", "states"),
     [

@@ -10,7 +10,7 @@ import pytest
 
 from .browser import build_site, static
 
-pytestmark = [pytest.mark.costly, pytest.mark.parametrize("width", [390, 1280])]
+pytestmark = pytest.mark.parametrize("width", [390, 1280])
 
 LIST_CLIPPED_LABELS = """(picture) => {
   const clipped = [], texts = document.createTreeWalker(picture, NodeFilter.SHOW_TEXT);

@@ -50,7 +50,6 @@ def downloaded(tab):
     return tab.evaluate("performance.getEntriesByType('resource').map(r => r.name).join(' ')")
 
 
-@pytest.mark.costly
 def test_a_reader_of_the_book_breaks_the_real_core(tab, site):
     tab.goto(f"{site}/book/08_recovery.html")
     press(tab, "Make the edit and check")
@@ -131,7 +130,6 @@ def test_an_unsafe_edit_gets_a_failing_run_in_the_page(tab, site, edit):
     assert (answer["status"] != "error", "trace" in answer) == (True, True), answer["headline"]
 
 
-@pytest.mark.costly
 def test_a_reader_finds_the_double_vote_and_repairs_it(tab, site):
     tab.goto(f"{site}/tutorial/break_raft.html")
     says(tab, "press Check")
@@ -159,7 +157,6 @@ def test_a_reader_finds_the_double_vote_and_repairs_it(tab, site):
     assert not too_wide(tab)
 
 
-@pytest.mark.costly
 def test_a_reader_of_the_front_page_crashes_the_leader(tab, site):
     tab.emulate_media(reduced_motion="reduce")
     tab.goto(site)
@@ -181,7 +178,6 @@ except Exception:
 """
 
 
-@pytest.mark.costly
 def test_shared_code_waits_for_check_runs_isolated_and_can_be_stopped(tab, site, capfd):
     tab.goto(f"{site}/playground.html")
     tab.get_by_label("Example").select_option("examples.lease")
@@ -252,7 +248,6 @@ def test_three_nodes_of_paxos_are_searched_to_the_end_in_the_page(tab, site):
     assert "reduced search" in result
 
 
-@pytest.mark.costly
 def test_node_code_is_checked_in_the_page(tab, site):
     tab.goto(f"{site}/playground.html")
     tab.get_by_label("Example").select_option("examples.election")
@@ -275,7 +270,6 @@ def test_a_failed_download_is_reported(tab, site):
     expect(tab.locator(".result")).to_contain_text("runtime.json: HTTP status 404")
 
 
-@pytest.mark.costly
 def test_without_scripts_the_code_and_the_recorded_run_remain(browser, site):
     with browser.new_page(java_script_enabled=False) as plain:
         plain.goto(f"{site}/tutorial/break_raft.html")

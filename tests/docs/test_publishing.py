@@ -22,7 +22,6 @@ def wheel(tmp_path):
     return tmp_path / WHEEL
 
 
-@pytest.mark.costly
 def test_a_site_without_an_address_offers_its_wheel_wherever_it_is_served(tab, wheel, tmp_path):
     build_site(tmp_path / "site", "index.md", chinese=True, playground=False, wheel=wheel)
     with static(tmp_path) as address:
@@ -33,7 +32,6 @@ def test_a_site_without_an_address_offers_its_wheel_wherever_it_is_served(tab, w
         assert tab.request.get(tab.locator("link[rel~=icon]").evaluate("(x) => x.href")).ok
 
 
-@pytest.mark.costly
 def test_the_addresses_come_from_the_settings(wheel, tmp_path):
     addresses = {
         "site_url": "https://pages.example/bp/",

@@ -72,7 +72,6 @@ def editable(found):
     return f"{head}{build_source(*find_models(target), split_names(rules))['text']}\n```"
 
 
-@pytest.mark.sampled(39)
 @pytest.mark.parametrize("page", pages(), ids=lambda page: str(page.relative_to(DOCS)))
 def test_quotes_are_current(page):
     text = page.read_text(encoding="utf-8")

@@ -20,7 +20,6 @@ def first_example(tmp_path: Path) -> Path:
     return tmp_path
 
 
-@pytest.mark.costly
 def test_it_is_typed(first_example: Path) -> None:
     """Under the project's strict settings, for which `make types` has left a cache."""
     command = [sys.executable, "-m", "mypy", str(first_example / "my_raft.py")]
@@ -32,7 +31,6 @@ def test_the_front_page_has_the_same_variant() -> None:
     assert texts(DOCS / "index.md", "python") == [VARIANT]
 
 
-@pytest.mark.costly
 def test_its_change_of_raft_is_refuted(first_example: Path) -> None:
     code, said = run(["check", "my_raft.py"], first_example)
     assert (code, "state_machine_safety violated" in said) == (12, True)
@@ -50,7 +48,6 @@ def test_the_repair_holds_as_said(first_example: Path) -> None:
     assert "133 states" in text
 
 
-@pytest.mark.costly
 def test_the_test_fails_with_the_story(first_example: Path) -> None:
     result = subprocess.run(
         [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "test_lease.py"],

@@ -16,7 +16,6 @@ FIRST_FIVE = """query => {
 }"""
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(not SEARCH_PAGE.exists(), reason="`make docs` builds the search index")
 def test_a_right_page_is_among_the_first_five_results(tab):
     lines = Path(__file__).with_name("search_terms.txt").read_text(encoding="utf-8").splitlines()

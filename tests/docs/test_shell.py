@@ -30,7 +30,6 @@ STOPPED = (14, 20)
 """The exit codes of a search that a limit ends."""
 
 
-@pytest.mark.sampled(1, "conform")
 @pytest.mark.parametrize("page", ["conform", "slow"])
 def test_the_commands_of_a_guide(page, tmp_path):
     run_commands(page, tmp_path)
@@ -89,14 +88,12 @@ def running(arguments, shown, folder):
             process.communicate()
 
 
-@pytest.mark.costly
 def test_explore_prints_its_address(tmp_path):
     (explore,), (shown,) = read_guide("explore")
     with running(explore, shown, tmp_path) as process:
         assert process.poll() is None
 
 
-@pytest.mark.costly
 def test_a_running_node_wins_its_election(tmp_path):
     (new, start, request, *_), (started, answer) = read_guide("run")
     assert run_here(new, tmp_path)[0] == 0
@@ -104,7 +101,6 @@ def test_a_running_node_wins_its_election(tmp_path):
         assert run_here([*request, "--time", "60"], tmp_path) == (0, answer)
 
 
-@pytest.mark.costly
 def test_the_ranges_after_a_move(tmp_path):
     (split, move, ranges, _), (shown,) = read_guide("shard")
     process, _, _ = served(tmp_path)

@@ -17,7 +17,6 @@ from recorded import counterexample, file_of
 from sides import PROGRAMS, status
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("module", "claim", "said"),
     [

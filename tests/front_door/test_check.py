@@ -132,7 +132,6 @@ def test_what_is_missing_is_said_with_what_to_type() -> None:
         check_model(Lease)  # type: ignore[arg-type]
 
 
-@pytest.mark.costly
 def test_verify_is_a_test_in_a_line(tmp_path: Path) -> None:
     assert verify(Repaired, {Client: 2}).states == 133
     shutil.copy(LOCKS, tmp_path)

@@ -12,7 +12,6 @@ from ballotproof.model_check.discovery.discover import example_modules, find_mod
 from ..docs.command import run
 
 
-@pytest.mark.costly
 def test_one_is_checked_by_name(tmp_path: Path) -> None:
     code, text = run(["check", "examples.lease", "--itf", "bug.itf.json"], tmp_path)
     assert code == 12
@@ -38,7 +37,6 @@ def test_they_are_listed(tmp_path: Path) -> None:
     assert [f"examples.{line.split()[0]}" for line in text.splitlines()] == example_modules()
 
 
-@pytest.mark.costly
 def test_one_is_written_and_checked(tmp_path: Path) -> None:
     assert run(["example", "lease", "--save"], tmp_path)[0] == 0
     text = (tmp_path / "lease.py").read_text(encoding="utf-8")

@@ -66,7 +66,6 @@ ballotproof.chekc
 """
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("checker", ["mypy", "basedpyright"])
 def test_type_checkers_see_every_name(checker: str, tmp_path: Path) -> None:
     """And that one which is not there is not."""
@@ -98,7 +97,6 @@ print(python.states, module.states, *("llvmlite" in x.engine_note for x in (pyth
 """
 
 
-@pytest.mark.costly
 def test_check_keeps_interpreting_without_llvmlite(tmp_path: Path) -> None:
     module = tmp_path / "Count.tla"
     module.write_text(

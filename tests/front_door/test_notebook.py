@@ -41,7 +41,6 @@ def run(*more: str) -> str:
     return done.stdout
 
 
-@pytest.mark.costly
 def test_it_defines_and_checks_a_protocol() -> None:
     shown = run()
     assert "Out[4]: <Lease: one_holder violated in 4 steps for Client=2>" in shown
@@ -59,7 +58,6 @@ def test_a_cell_that_is_changed_counts_anew() -> None:
     assert "Out[7]: <Lease: holds for Client=2>" in shown
 
 
-@pytest.mark.costly
 def test_a_mistake_is_told_without_a_traceback() -> None:
     wrong = "class Wrong(Lease):\n    @action\n    def tick(self) -> None:\n        self.now = '3'"
     shown = run(wrong, "check(Wrong, {Client: 2})")

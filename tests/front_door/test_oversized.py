@@ -53,7 +53,6 @@ def run(*arguments):
     return done.returncode, done.stdout + done.stderr
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("name", "arguments", "codes"),
     [
@@ -121,7 +120,6 @@ def test_a_shared_sum_is_added_once():
     assert total == {x: 3 << 80}
 
 
-@pytest.mark.costly
 def test_the_checker_gives_up_at_its_time_limit(certificate):
     system, refutation, check = certificate
     last = len(system["terms"])

@@ -67,7 +67,6 @@ def specs(tmp_path: Path) -> Path:
     return tmp_path
 
 
-@pytest.mark.costly
 def test_models_and_proofs_are_tests(specs: Path) -> None:
     said = run(specs, "-v")
     assert re.findall(r"lock.py::(\S+) (\w+)", said) == [
@@ -81,7 +80,6 @@ def test_models_and_proofs_are_tests(specs: Path) -> None:
     assert "--slow-models checks it too" in said
 
 
-@pytest.mark.costly
 def test_what_fails_tells_its_story(specs: Path) -> None:
     (specs / "lock.py").write_text(LEASE.format(guard="c == c"), encoding="utf-8")
     said = run(specs, "-k", "two or any-size")
@@ -92,7 +90,6 @@ def test_what_fails_tells_its_story(specs: Path) -> None:
     assert "pytest_plugin.py" not in said
 
 
-@pytest.mark.costly
 def test_a_mistake_is_told_with_its_place(specs: Path) -> None:
     (specs / "lock.py").write_text(LEASE.format(guard="self.hedl"), encoding="utf-8")
     said = run(specs, "-k", "two")
@@ -101,7 +98,6 @@ def test_a_mistake_is_told_with_its_place(specs: Path) -> None:
     assert "Traceback" not in said
 
 
-@pytest.mark.costly
 def test_under_xdist_stories_and_protocols_without_models_are_told(specs: Path) -> None:
     text = LEASE.format(guard="not self.held").partition("MODELS")[0]
     (specs / "lock.py").write_text(text, encoding="utf-8")
@@ -128,7 +124,6 @@ def test_it_can_be_switched_off(specs: Path) -> None:
     assert "no tests ran" in run(specs)
 
 
-@pytest.mark.costly
 def test_a_model_that_claims_nothing_passes_with_a_warning(tmp_path: Path) -> None:
     text = LEASE.format(guard="True").partition("MODELS = ")[0]
     text += 'MODELS = [Model(name="two", protocol=Lock, sizes={Client: 2}, properties=[])]\n'
@@ -150,7 +145,6 @@ Fits == level <= 3
 """
 
 
-@pytest.mark.costly
 def test_tla_modules_are_collected_and_fail_where_ci_fails(tmp_path: Path) -> None:
     (tmp_path / "pytest.ini").write_text("[pytest]\n", encoding="utf-8")
     (tmp_path / "Tank.toolbox").mkdir()
@@ -170,14 +164,12 @@ def test_tla_modules_are_collected_and_fail_where_ci_fails(tmp_path: Path) -> No
     assert set(re.findall(r"FAILED \S+::(\w+)", said)) == failed_in_ci == {"Spill", "Wrong"}
 
 
-@pytest.mark.costly
 def test_a_proof_warns_of_a_stray_invariant(specs: Path) -> None:
     stray = "class Forgotten:\n    @invariant\n    def never(self) -> bool:\n        return False\n"
     (specs / "lock.py").write_text(LEASE.format(guard="not self.held") + stray, encoding="utf-8")
     assert "never() is in Forgotten" in run(specs, "-k", "prove")
 
 
-@pytest.mark.costly
 def test_the_test_that_new_writes_does_not_repeat_the_models(tmp_path):
     def files_of_tests(*words):
         command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "--strict-markers"]

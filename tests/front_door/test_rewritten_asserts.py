@@ -129,7 +129,6 @@ FILES = {
 }
 
 
-@pytest.mark.sampled(1, "plugin")
 @pytest.mark.parametrize(
     ("options", "count"), [([], 10), (["-p", "no:ballotproof"], 7)], ids=["plugin", "no plugin"]
 )

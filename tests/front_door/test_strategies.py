@@ -12,7 +12,6 @@ from ballotproof.strategies import behaviours, states
 FAULTY = MODELS[2]  # with loss and a restart
 
 
-@pytest.mark.costly
 @settings(max_examples=5, suppress_health_check=[HealthCheck.too_slow])
 @given(behaviours(FAULTY, min_steps=8, max_steps=20))
 def test_plain_python_takes_the_same_steps(run):
@@ -21,7 +20,6 @@ def test_plain_python_takes_the_same_steps(run):
     assert all(len(log) <= 2 for _, log in run.last["log"].items())
 
 
-@pytest.mark.costly
 def test_a_hundred_states_of_raft_have_a_committed_entry():
     def committed(state):
         return any(index for _, index in state["commit"].items())

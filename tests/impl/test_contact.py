@@ -55,7 +55,6 @@ class Group:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("companion", [None, "follower", "leader"])
 @pytest.mark.parametrize("removed", ["follower", "leader"])
 @pytest.mark.parametrize("api", [raft, paxos], ids=["raft", "paxos"])

@@ -39,7 +39,6 @@ def run(*names: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-@pytest.mark.costly
 def test_each_check_notices_something() -> None:
     done = run(
         "raft-double-vote",
@@ -55,7 +54,6 @@ def test_each_check_notices_something() -> None:
         assert check in done.stdout
 
 
-@pytest.mark.costly
 def test_the_simulations_of_conform_notice_subtle_mistakes() -> None:
     done = run(
         "two of five commit",
@@ -66,7 +64,6 @@ def test_the_simulations_of_conform_notice_subtle_mistakes() -> None:
     assert done.stdout.count("validated   run ") == 4, done.stdout + done.stderr
 
 
-@pytest.mark.costly
 def test_a_search_of_a_core_gives_a_counterexample() -> None:
     done = run("searched", "raft-double-vote")
     assert "election_safety after" in done.stdout, done.stdout + done.stderr

@@ -120,9 +120,7 @@ def list_journeys():
     short, further = choose_journeys()
     for journey in (*short, *further):
         base, edit, command, is_broken = journey
-        marks = (
-            [pytest.mark.costly] if journey in short else [pytest.mark.slow, pytest.mark.nightly]
-        )
+        marks = [] if journey in short else [pytest.mark.slow, pytest.mark.nightly]
         name = f"{command}-{base.name}-{edit}-{'bug' if is_broken else 'harmless'}"
         yield pytest.param(*journey, id=name, marks=marks)
 

@@ -26,7 +26,6 @@ BASES = dict.fromkeys([*CORRECT, *(x.module for x in covering(shipped_models()))
 OTHERS = [pytest.param(x, marks=NIGHTLY) for x in (*BASES, *example_modules())]
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("base", [*CORES, *OTHERS])
 def test_the_written_file_is_checked(base, tmp_path):
     code, said = run_here(["new", "mine", "--base", base], tmp_path)

@@ -51,7 +51,6 @@ def test_a_faulty_solution_fails(name, tmp_path):
     )  # a lost entry may first show as an index out of range
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("name", "violated"),
     [
@@ -66,7 +65,6 @@ def test_each_stage_rejects_a_mistake(name, violated, tmp_path):
     assert grade(write_mistake(name, tmp_path), 0.3).property == violated
 
 
-@pytest.mark.costly
 def test_the_cluster_model_can_take_the_run_of_a_trial(tmp_path, monkeypatch):
     monkeypatch.setattr(grader._Grader, "_search_by_rounds", lambda *_, **__: None)
     model = find_models(write_mistake("volatile_vote", tmp_path))[0].model
@@ -81,7 +79,6 @@ def test_the_cluster_model_can_take_the_run_of_a_trial(tmp_path, monkeypatch):
     assert "restart" in [x.action for x in run.steps]
 
 
-@pytest.mark.costly
 def test_a_skeleton_fails_with_a_run_and_a_chapter(tmp_path):
     assert "check mine.py/elections" in command(tmp_path, "new", "mine", "--lab", "raft").stdout
     graded = command(tmp_path, "check", "mine.py/elections", "--html", "run.html")
@@ -95,7 +92,6 @@ def test_a_skeleton_fails_with_a_run_and_a_chapter(tmp_path):
     assert document["models"][0]["violations"][0]["name"] == "progress"
 
 
-@pytest.mark.costly
 def test_check_stops_at_the_first_stage_that_fails(tmp_path):
     command(tmp_path, "new", "mine", "--lab", "raft")
     said = command(tmp_path, "check", "mine.py").stdout
@@ -104,7 +100,6 @@ def test_check_stops_at_the_first_stage_that_fails(tmp_path):
     assert "0 passed, 4 failed" in command(tmp_path, "check", "mine.py", "--keep-going").stdout
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("then", "code"), [("pass", 13), ("1 // 0", 65)])
 def test_a_failing_run_shows_what_the_handlers_print(then, code, tmp_path):
     command(tmp_path, "new", "mine", "--lab", "raft")
@@ -121,7 +116,6 @@ def test_the_chapters_exist():
     assert all((book / f"{x}.md").exists() for y in grader.TASKS.values() for x in y.chapters)
 
 
-@pytest.mark.costly
 def test_another_process_gives_the_same_run(tmp_path):
     """This solution loops over sets of nodes, whose order differs between processes."""
     target = write_mistake("reuses_probe", tmp_path)
@@ -131,7 +125,6 @@ def test_another_process_gives_the_same_run(tmp_path):
     assert one[0].startswith("linearizable violated")
 
 
-@pytest.mark.costly
 def test_the_share_of_each_search_never_falls():
     shown = []
     with showing_stages(shown.append):
@@ -143,7 +136,6 @@ def test_the_share_of_each_search_never_falls():
     assert 90 < shares[-1] <= 100
 
 
-@pytest.mark.costly
 def test_a_whole_file_gets_the_costs_of_its_last_stage(tmp_path):
     (tmp_path / "mine.py").write_text(read_solution("raft_figure_2"), "utf-8")
     said = command(tmp_path, "check", "mine.py", "--effort", "0.01", "--jobs", "1").stdout
@@ -159,7 +151,6 @@ MODELS = [replace(MODELS[0], sizes={Id: 1, Value: 1}, properties=(), expect=Viol
 """
 
 
-@pytest.mark.costly
 def test_an_instructor_gets_junit_whatever_the_files_declare(tmp_path):
     files = {
         "good": read_solution("raft_figure_2"),
@@ -177,7 +168,6 @@ def test_an_instructor_gets_junit_whatever_the_files_declare(tmp_path):
     }
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("target", "old", "new", "violated"),
     [

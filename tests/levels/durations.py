@@ -7,9 +7,11 @@ give them, and a line of its own for each long case::
     tests/spec/test_models.py
       test_yields_what_it_says slow 3.1
       test_yields_what_it_says[raft.deployed/2-servers] 14
-      test_in_a_browser costly ?
+      test_random_models sample 0.2
+      test_in_a_browser quick ?
 
-A question mark stands for a test that is not new, but has not been measured.
+The speed `sample` is that of a test while it draws fewer inputs, in `make test`. A question mark
+stands for a test that is not new, but has not been measured.
 """
 
 from collections import defaultdict
@@ -20,7 +22,7 @@ from statistics import fmean
 RECORD = Path(__file__).with_name("durations.txt")
 LOG = Path(__file__).resolve().parents[2] / ".pytest_cache" / "durations.log"
 
-ESTIMATES_S = {"quick": 1.0, "costly": 5.0, "slow": 20.0, "nightly": 60.0}
+ESTIMATES_S = {"sample": 1.0, "quick": 1.0, "slow": 20.0, "nightly": 60.0}
 """For a case whose function has no record."""
 LONG_S = 2.0
 """A case that takes this long has a line of its own."""
@@ -61,7 +63,8 @@ class Durations:
     def estimate(self, nodeid, speed, siblings=1):
         """Return the time of the case, or else that of its siblings, or else that of its marker.
         A function with many cases is often slow because of their number alone."""
-        known = (self.seconds.get(nodeid), self.seconds.get(f"{function_of(nodeid)} {speed}"))
+        own = None if speed == "sample" else self.seconds.get(nodeid)
+        known = (own, self.seconds.get(f"{function_of(nodeid)} {speed}"))
         guess = ESTIMATES_S[speed]
         if speed == "slow":
             guess = max(LONG_S, guess / sqrt(siblings))
@@ -72,6 +75,8 @@ class Durations:
         siblings = defaultdict(list)
         for nodeid, (speed, seconds) in measured.items():
             siblings[f"{function_of(nodeid)} {speed}"].append(seconds)
+            if speed == "sample":
+                continue
             self.seconds.pop(nodeid, None)
             if seconds >= LONG_S and nodeid != function_of(nodeid):
                 self.seconds[nodeid] = seconds
@@ -99,7 +104,8 @@ def main():
     rows = [x.split(" ", 2) for x in LOG.read_text("utf-8").splitlines()]
     durations = Durations()
     # The first run of a case counts, since later ones find the caches warm.
-    durations.update({nodeid: (speed, float(x)) for x, speed, nodeid in reversed(rows)})
+    for speed in ESTIMATES_S:
+        durations.update({x[2]: (speed, float(x[0])) for x in reversed(rows) if x[1] == speed})
     for key in list(durations.seconds):
         if not (LOG.parents[1] / key.partition("::")[0]).exists():
             del durations.seconds[key]

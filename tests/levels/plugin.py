@@ -7,11 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from .durations import Durations, function_of, log_duration, read_table
-from .selection import Case, Changes, choose
+from .durations import Durations, function_of, log_duration
+from .selection import Case, Changes, choose, fit_each_test
 
-DEFERRED = Path(__file__).with_name("deferred.txt")
-"""The cases of the sample that `make test` leaves to CI. `cover.py` chooses them."""
+QUICK_S = 0.35
+"""The recorded time that each test gets in `make test`. It sets how long that takes."""
+CRITICAL_S = 3
+"""The recorded time that each critical test is sure to get in CI."""
+WAITING_COST = 0.4
+"""A case that waits holds up a worker. Below 1, so that a busy machine changes little."""
 LEFT_OUT = Path(".pytest_cache", "left-out.txt")
 VERY_LONG_S = 120
 """A release starts with such tests, so that none runs alone at the end."""
@@ -24,6 +28,7 @@ SUMMARY = pytest.StashKey[list[str]]()
 def pytest_addoption(parser):
     add = parser.addoption
     add("--level", choices=["quick", "ci"], help="the tests of `make test`, or those that CI adds")
+    add("--seconds", type=float, default=QUICK_S, help="the time of each test at the quick level")
     add("--budget", type=float, default=0, help="processor minutes for the tests that CI chooses")
     add("--stop-at", type=float, help="Unix time by which the tests that CI chooses should end")
     add("--resume", type=Path, help="leave out the tests in this file, and add those that pass")
@@ -34,11 +39,11 @@ def pytest_configure(config):
         config.option.sample = True
 
 
-def speed_of(item):
+def speed_of(item, is_sample=False):
     markers = {x.name for x in item.iter_markers()}
     if "slow" in markers:
         return "nightly" if "nightly" in markers else "slow"
-    return "costly" if "costly" in markers else "quick"
+    return "sample" if is_sample and draws_a_sample(item) else "quick"
 
 
 def draws_a_sample(item):
@@ -55,10 +60,10 @@ def may_need_the_built_manual(item):
 def pytest_collection_modifyitems(config, items):
     kept = items
     if config.option.level == "quick":
-        deferred = find_deferred(items)
-        kept = [x for x in items if x not in deferred]
+        quick = find_quick(items, config.option.seconds)
+        kept = [x for x in items if x in quick]
     elif config.option.level == "ci":
-        kept = choose_for_ci(config, list_beyond_make_test(items))
+        kept = choose_for_ci(config, items)
     if config.option.resume and config.option.resume.exists():
         passed = set(config.option.resume.read_text("utf-8").splitlines())
         kept = [x for x in kept if x.nodeid not in passed]
@@ -69,37 +74,40 @@ def pytest_collection_modifyitems(config, items):
     items[:] = kept
 
 
-def find_deferred(items):
-    listed = set(read_table(DEFERRED))
-    return {x for x in items if x.nodeid in listed or may_need_the_built_manual(x)}
+def find_quick(items, limit_s):
+    """Return the cases of `make test`. A new test has no duration yet, so all its cases run."""
+    durations = Durations()
+
+    def estimate(item):
+        is_new = durations.is_new(item.nodeid)
+        return 0 if is_new else durations.estimate(item.nodeid, speed_of(item, is_sample=True))
+
+    items = [x for x in items if speed_of(x) == "quick" and not may_need_the_built_manual(x)]
+    kept = fit_each_test({x.nodeid: estimate(x) for x in items}, limit_s)
+    return {x for x in items if x.nodeid in kept}
 
 
-def list_beyond_make_test(items):
-    from ..conftest import OUTSIDE_THE_SAMPLE  # noqa: PLC0415  # pytest has to load it first
+def find_critical(items, durations):
+    """Return the ids of the critical cases that each run of CI includes."""
+    from ..conftest import is_critical  # noqa: PLC0415  # pytest has to load it first
 
-    deferred = find_deferred(items)
-    return [
-        x
-        for x in items
-        if speed_of(x) != "quick"
-        or OUTSIDE_THE_SAMPLE in x.stash
-        or x in deferred
-        or draws_a_sample(x)
-    ]
+    critical = (x.nodeid for x in items if is_critical(x) and speed_of(x) == "quick")
+    seconds = {x: durations.estimate(x, "quick") for x in critical}
+    return fit_each_test(seconds, CRITICAL_S, at_least_one=True)
 
 
 def choose_for_ci(config, items):
-    from ..conftest import is_critical  # noqa: PLC0415  # pytest has to load it first
-
     durations, changes = Durations(), Changes(config.rootpath)
-    critical = set(filter(is_critical, find_deferred(items)))
+    quick, critical = find_quick(items, QUICK_S), find_critical(items, durations)
+    critical -= {x.nodeid for x in quick}
+    items = [x for x in items if x not in quick or draws_a_sample(x)]
     siblings = Counter(function_of(x.nodeid) for x in items)
     cases = {
         x: Case(
             x.nodeid,
             durations.estimate(x.nodeid, speed_of(x), siblings[function_of(x.nodeid)]),
             is_new=durations.is_new(x.nodeid),
-            is_required=x in critical or may_need_the_built_manual(x),
+            is_required=x.nodeid in critical or may_need_the_built_manual(x),
         )
         for x in items
     }
@@ -150,12 +158,12 @@ def processor_time_s():
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item):
-    start_s = processor_time_s()
+    start_s, started = processor_time_s(), time.monotonic()
     result = yield
     option = item.config.option
     if item.stash.get(HAS_PASSED, False):
-        if not (option.sample and draws_a_sample(item)):
-            log_duration(item.nodeid, speed_of(item), processor_time_s() - start_s)
+        seconds = max(processor_time_s() - start_s, WAITING_COST * (time.monotonic() - started))
+        log_duration(item.nodeid, speed_of(item, option.sample), seconds)
         if option.resume:
             with option.resume.open("a", encoding="utf-8") as file:
                 file.write(f"{item.nodeid}\n")

@@ -1,7 +1,8 @@
-"""Choose the tests that CI adds to `make test`. The choice depends only on the files and on git."""
+"""Choose the tests of `make test`, and those that CI adds. Only the files and git decide."""
 
 import hashlib
 import re
+import zlib
 from collections import Counter, defaultdict
 from dataclasses import dataclass
 from functools import cache
@@ -27,6 +28,20 @@ class Case:
     seconds: float
     is_new: bool = False
     is_required: bool = False
+
+
+def fit_each_test(seconds, limit_s, *, at_least_one=False):
+    """Return the ids of the cases that fit, if each test function gets ``limit_s``.
+
+    A hash orders the cases: every n-th one could always miss one value of a parameter.
+    """
+    kept, spent_s = set(), defaultdict(float)
+    for nodeid in sorted(seconds, key=lambda x: zlib.crc32(x.partition("::")[2].encode())):
+        test = function_of(nodeid)
+        if (at_least_one and test not in spent_s) or spent_s[test] + seconds[nodeid] <= limit_s:
+            kept.add(nodeid)
+            spent_s[test] += seconds[nodeid]
+    return kept
 
 
 class Changes:

@@ -9,6 +9,7 @@ import sys
 import pytest
 
 from ..affected import ROOT
+from .plugin import QUICK_S
 
 pytestmark = pytest.mark.skipif(
     not (ROOT / "Makefile").exists(), reason="a source distribution has no levels"
@@ -17,24 +18,33 @@ pytestmark = pytest.mark.skipif(
 SUITE = """
 import pytest
 def test_plain(): pass
-def test_deferred(): pass
+def test_new(): pass
+def test_long(): pass
 @pytest.mark.critical
-def test_critical(): pass
-def test_draws(sample): pass
-@pytest.mark.sampled(1, "1")
 @pytest.mark.parametrize("n", [1, 2])
-def test_sampled(n): pass
-@pytest.mark.costly
-def test_costly(): pass
+def test_critical(n): pass
+def test_draws(sample): pass
+@pytest.mark.parametrize("n", [1, 2])
+def test_cases(n): pass
 @pytest.mark.nightly
 def test_only_nightly(): pass
 @pytest.mark.slow
-@pytest.mark.nightly_cases("2")
+@pytest.mark.nightly("2")
 @pytest.mark.parametrize("n", [1, 2])
 def test_slow(n): pass
 """
-QUICK = {"plain", "draws", "sampled[1]", "only_nightly"}
-CI = {"critical", "deferred", "draws", "sampled[2]", "costly", "slow[1]"}
+DURATIONS = f"""tests/test_a.py
+  test_plain quick 0.01
+  test_long quick 1
+  test_critical quick 4
+  test_draws quick 1
+  test_draws sample 0.01
+  test_cases quick {QUICK_S}
+  test_slow slow 20
+  test_gone quick 1
+"""
+QUICK = {"plain", "new", "draws", "cases[1]", "only_nightly"}
+CI = {"critical[1]", "critical[2]", "long", "draws", "cases[2]", "slow[1]"}
 
 
 @pytest.fixture
@@ -43,8 +53,7 @@ def suite(tmp_path):
     for name in ("pyproject.toml", "tests/conftest.py", "tests/affected.py"):
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "tests/test_a.py").write_text(SUITE, "utf-8")
-    deferred = "tests/test_a.py\n  test_deferred\n  test_critical\n  test_gone\n"
-    (tmp_path / "tests/levels/deferred.txt").write_text(deferred, "utf-8")
+    (tmp_path / "tests/levels/durations.txt").write_text(DURATIONS, "utf-8")
     return tmp_path
 
 
@@ -64,7 +73,6 @@ def run(suite, target, *more, **variables):
     return set(re.findall(r"^PASSED \S+::test_(\S+)", done.stdout, re.MULTILINE)), done.stdout
 
 
-@pytest.mark.costly
 def test_each_test_has_its_level(suite):
     assert run(suite, "pytest", "-n0", TESTS="--level quick")[0] == QUICK
     assert run(suite, "test-chosen", "-n0")[0] == CI
@@ -72,12 +80,9 @@ def test_each_test_has_its_level(suite):
     assert run(suite, "test-nightly", "-n0")[0] == {"slow[2]"}
 
 
-@pytest.mark.costly
 def test_ci_names_what_it_leaves_out(suite):
-    known = "".join(f"  test_{x.partition('[')[0]} quick ?\n" for x in CI)
-    (suite / "tests/levels/durations.txt").write_text(f"tests/test_a.py\n{known}", "utf-8")
     passed, said = run(suite, "test-chosen", "--stop-at=1", BUDGET="0.2")
-    assert passed == {"critical"}
+    assert passed == {"critical[2]"}
     assert "left out: 1 cases" in said
     assert "out of time: 4 of the chosen cases" in said
     left_out = (suite / ".pytest_cache/left-out.txt").read_text("utf-8").splitlines()
@@ -85,7 +90,13 @@ def test_ci_names_what_it_leaves_out(suite):
     assert {x.partition("::test_")[2] for x in left_out} == CI - passed
 
 
-@pytest.mark.costly
+def test_a_marker_that_names_no_case_fails_its_test(suite):
+    (suite / "tests/test_a.py").write_text(SUITE.replace('("2")', '("renamed")'), "utf-8")
+    passed, said = run(suite, "test-all", "-n0")
+    assert passed == (QUICK | CI) - {"slow[1]"}
+    assert "`nightly` names 'renamed', which is no case here" in said
+
+
 def test_a_release_resumes_with_what_has_not_passed(suite):
     test = "import os\ndef test_flag(): assert os.path.exists('flag')\n"
     (suite / "tests/test_b.py").write_text(test, "utf-8")

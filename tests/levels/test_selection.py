@@ -1,14 +1,15 @@
-"""What CI chooses, for small repositories and made-up durations."""
+"""What the levels choose, for small repositories and made-up durations."""
 
 import shutil
 import subprocess
+from collections import Counter
 from pathlib import Path
 
 import pytest
 
 from ..affected import DIRECT, INDIRECT, MIRRORED, REMOTE, ImportGraph
-from .durations import Durations
-from .selection import Case, Changes, choose
+from .durations import Durations, function_of
+from .selection import Case, Changes, choose, fit_each_test
 
 FILES = {
     "impl/a/log.py": "",
@@ -56,6 +57,15 @@ def repository(tree):
 
 def make_cases(file, count=100, seconds=1.0):
     return [Case(f"tests/{file}::test_it[{i}]", seconds) for i in range(count)]
+
+
+def test_each_test_gets_the_cases_that_fit_its_time():
+    seconds = {f"t.py::many[{i}]": 0.25 for i in range(20)} | {"t.py::many[long]": 2}
+    seconds |= {"t.py::short": 1, "t.py::long[0]": 2, "t.py::long[1]": 2}
+    kept = fit_each_test(seconds, 1)
+    assert Counter(map(function_of, kept)) == {"t.py::many": 4, "t.py::short": 1}
+    assert fit_each_test(dict(reversed(seconds.items())), 1) == kept
+    assert len([x for x in fit_each_test(seconds, 1, at_least_one=True) if "::long" in x]) == 1
 
 
 def test_a_change_affects_the_tests_of_its_module_and_of_its_importers(tree):
@@ -135,6 +145,14 @@ def test_a_new_test_has_a_limit_and_takes_nothing_from_the_others(tree):
     new = [Case(f"tests/test_new.py::test_it[{i}]", 1, is_new=True) for i in range(100)]
     chosen = choose([*new, *make_cases("spec/test_models.py")], Changes(tree), 10)
     assert list(chosen.values()) == ["new"] * 6 + ["rotation"] * 10
+
+
+def test_a_sample_and_a_full_run_are_recorded_apart(tmp_path):
+    (file := tmp_path / "durations.txt").touch()
+    durations = Durations(file)
+    durations.update({"t.py::a[0]": ("quick", 9)})
+    durations.update({"t.py::a[0]": ("sample", 0.1)})
+    assert [durations.estimate("t.py::a[0]", x) for x in ("quick", "sample")] == [9, 0.1]
 
 
 def test_an_estimate_comes_from_the_case_its_siblings_or_its_marker(tmp_path):

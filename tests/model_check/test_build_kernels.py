@@ -51,12 +51,10 @@ def folder(tmp_path_factory):
     return made
 
 
-@pytest.mark.costly
 def test_each_kernel_is_built_for_each_processor_and_nothing_else_stays(folder):
     assert len([*folder.iterdir()]) == len([*list_kernels()]) * len(prebuilt.list_processors())
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("cpu", prebuilt.list_processors())
 def test_checks_need_no_compiler_and_count_the_same_on_each_processor(folder, cpu, tmp_path):
     if not prebuilt._describe_host()[1].issuperset(prebuilt.list_processors()[cpu]):

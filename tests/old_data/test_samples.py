@@ -29,7 +29,6 @@ def list_samples(release):
     return (SAMPLES / f"{release}.txt").read_text(encoding="utf-8").split()
 
 
-@pytest.mark.sampled(8, "0.2.0-objects_items-65_kill_0", "0.4.0-objects_items-65_kill_0")
 @pytest.mark.parametrize(("release", "name"), [(x, y) for x in RELEASES for y in list_samples(x)])
 def test_a_sample_opens_whole(release, name, tmp_path):
     assert opens_whole(extract(release, name, tmp_path))

@@ -68,7 +68,6 @@ def forms(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
     }
 
 
-@pytest.mark.costly
 @checkout_only
 def test_the_source_distribution_has_no_links(forms: dict[str, Path]) -> None:
     with tarfile.open(forms["source distribution"]) as archive:
@@ -78,7 +77,6 @@ def test_the_source_distribution_has_no_links(forms: dict[str, Path]) -> None:
     assert names.keys() >= {"LICENSE", "README.md", "pyproject.toml"}
 
 
-@pytest.mark.costly
 @checkout_only
 @pytest.mark.parametrize(
     ("form", "editable"),

@@ -68,7 +68,6 @@ def test_every_folder_with_modules_is_a_package() -> None:
     assert [str(f.parent) for f in folders if not (f.parent / "__init__.py").exists()] == []
 
 
-@pytest.mark.costly
 @checkout_only
 @pytest.mark.parametrize("checker", ["mypy", "basedpyright"])
 def test_a_type_checker_reads_the_whole_source(checker: str, copy: Path) -> None:

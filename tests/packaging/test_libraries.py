@@ -55,7 +55,6 @@ threading.Thread(target=work).start()
 """
 
 
-@pytest.mark.costly
 def test_a_thread_works_on_after_the_main_thread_has_returned(tmp_path):
     (tmp_path / "late.py").write_text(LATE_THREAD)
     done = subprocess.run(
@@ -71,7 +70,6 @@ def test_undecodable_data_is_a_value_error(tmp_path):
         cluster_folder.read_cluster_file(tmp_path)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("line", ["bound single_decree --steps 6", "prove voting --no-cache -j 1"])
 def test_a_large_resource_limit_does_not_wrap(line):
     assert run(f"{line} --resources {2**32 + 1}").exit_code == 0

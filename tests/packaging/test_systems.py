@@ -66,7 +66,6 @@ for line in (
 """
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(sys.platform != "linux", reason="here the other tests run on the real system")
 @pytest.mark.parametrize("platform", ["win32", pytest.param("darwin", marks=pytest.mark.slow)])
 def test_without_the_features_of_linux(platform: str, tmp_path: Path) -> None:

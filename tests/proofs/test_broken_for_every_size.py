@@ -51,7 +51,7 @@ def test_to_vote_twice_is_refuted_by_a_behaviour() -> None:
     assert "4  handle_request_vote(RequestVote(s1, s2, t1, 0, t0))" in text
 
 
-@pytest.mark.nightly_cases("AlwaysTruncates", "AnyLog")
+@pytest.mark.nightly("AlwaysTruncates", "AnyLog")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "broken", [b for b in BROKEN if b.of.__name__ in OPEN], ids=lambda b: b.of.__name__

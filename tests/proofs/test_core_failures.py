@@ -50,7 +50,6 @@ def search_of(target):
     return core_search.CoreSearch(found.proof, Deadline())
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("protocol", after_failure.WORLDS)
 def test_no_random_run_of_a_shipped_core_fails_or_breaks_a_rule(protocol, monkeypatch):
     monkeypatch.setattr(random_runs, "MISREAD", ())
@@ -58,7 +57,6 @@ def test_no_random_run_of_a_shipped_core_fails_or_breaks_a_rule(protocol, monkey
     assert after_failure.find_random_run(protocol, focus, 30_000) is None
 
 
-@pytest.mark.costly
 def test_an_instance_without_fairness_refutes_no_liveness():
     proof = next(x.proof for x in find_proofs("paxos.live") if x.proof.rankings)
     unfair = [dataclasses.replace(x, fairness=()) for x in proof.instances]
@@ -105,14 +103,12 @@ def test_the_report_marks_the_handler_and_quotes_its_line(monkeypatch):
     )
 
 
-@pytest.mark.costly
 def test_runs_that_break_a_rule_are_continued_to_a_violation(monkeypatch):
     old = "s.last_executed_slot < m.through or "
     plant(acceptor_reply_handlers.on_promise, old, "", monkeypatch)
     assert after_failure.find_random_run("MultiPaxosCore", "", 500_000).violated == "agreement"
 
 
-@pytest.mark.costly
 def test_a_run_that_breaks_only_a_rule_leaves_the_proof_open(monkeypatch, tmp_path):
     old, new = "if s.commit < s.reads.first:", "if s.commit < s.reads.first - 1:"
     search = search_of(RAFT)
@@ -186,7 +182,6 @@ def answer_for_turn(old, new, monkeypatch, folder):
     return answer, " ".join(" ".join(format_proof_report(answer, PLAIN)).split())
 
 
-@pytest.mark.costly
 def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
     answer, text = answer_for_turn(" and s.commit <= u.intact", "", monkeypatch, tmp_path)
     assert answer.code is ExitCode.SAFETY
@@ -194,7 +189,6 @@ def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
     assert answer_to_json(answer).run.violated == "crash_is_a_restart"
 
 
-@pytest.mark.costly
 def test_without_a_run_the_change_may_be_safe(monkeypatch, tmp_path):
     answer, text = answer_for_turn(*LATE_BUG, monkeypatch, tmp_path)
     assert answer.code is ExitCode.INCONCLUSIVE
@@ -214,7 +208,6 @@ def test_a_value_that_depends_on_a_quantifier_is_not_shown():
     assert _Description(solver.model()).list_values([], [place, term]) == ("term = 3",)
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("target", ["impl.paxos.multi/any-size", "impl.paxos.single_decree"])
 def test_a_restart_of_paxos_is_handled_by_recover(target):
     (found,) = find_proofs(target)

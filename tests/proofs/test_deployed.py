@@ -50,7 +50,6 @@ RULES = {
 """Six safety rules, by the bug that removes one, and the first obligation that is then false."""
 
 
-@pytest.mark.costly
 def test_the_proof_is_of_the_specification_that_traces_are_validated_against() -> None:
     (proof,) = deployed.PROOFS
     assert issubclass(proof.of, Deployed)

@@ -83,7 +83,6 @@ BUGS = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("old", "new", "obligation"), BUGS.values(), ids=BUGS)
 def test_a_wrong_decision_leaves_its_obligation_open(old, new, obligation, monkeypatch, tmp_path):
     text = inspect.getsource(serve_rules)
@@ -110,7 +109,6 @@ RUN_BUGS = {
 }
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("old", "new", "obligation"), RUN_BUGS.values(), ids=RUN_BUGS)
 def test_a_wrong_decision_of_run_is_not_proved(old, new, obligation, monkeypatch, tmp_path):
     text = inspect.getsource(run_rules)
@@ -273,7 +271,6 @@ def test_an_unsafe_edit_fails_a_contract_test(function, old, new, test, monkeypa
         list(map(test, map(Random, range(getattr(test, "seeds", 200)))))
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     "check",
     [*encodings.CHECKS, *object_encodings.CHECKS, LEASES, TABLES, SNAPSHOTS, median, selections],

@@ -149,7 +149,6 @@ HARD = (
 """These instances take minutes. Other tests prove the same invariants for every size."""
 
 
-@pytest.mark.sampled(6, "byzantine.bracha, 4 replicas")
 @pytest.mark.parametrize(
     ("proof", "model"),
     [
@@ -171,7 +170,6 @@ def test_inductive_on_its_instances(proof: Proof, model: Model) -> None:
     assert set(matrix.standing.values()) == {ObligationStatus.HOLDS}
 
 
-@pytest.mark.costly
 def test_raft_is_inductive_on_a_small_instance() -> None:
     """Its claims are kept there by every action, restarts among them."""
     matrix = check_obligations(whole(RaftProof.__name__))
@@ -250,7 +248,6 @@ LONG = ("AlwaysTruncatesProof", "NoComparisonProof")
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "broken",
     [

@@ -41,7 +41,7 @@ def small_model(proof: Proof) -> Model:
     )
 
 
-@pytest.mark.nightly_cases("commit")
+@pytest.mark.nightly("commit")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("proof", "scope"),
@@ -77,7 +77,6 @@ def test_the_verdict_states_the_assumptions(proof: Proof, scope: str) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "quorum_answers")
 @pytest.mark.parametrize(
     ("proof", "removed"),
     [
@@ -170,7 +169,6 @@ class StaleLeader(SettledRaft):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("proof", "variant", "lemma"),
     [

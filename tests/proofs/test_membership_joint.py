@@ -41,7 +41,6 @@ def is_proved(proof: Proof, name: str) -> bool:
     return prover.prove_obligation(obligation).status.holds
 
 
-@pytest.mark.costly
 def test_the_proof_is_of_the_specification_that_the_core_refines() -> None:
     assert set(PROOF.goals or ()) >= {*FIGURE_3, "joint_before_simple", "joint_needs_both"}
     assert PROOF.restarts

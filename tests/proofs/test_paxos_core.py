@@ -139,7 +139,6 @@ def status_of(module, obligation):
     return prover.prove_obligation(cell).status.name
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("name", [x for x in UNSAFE if x != "paxos-lowest-vote"])
 def test_a_mutant_gets_a_counterexample(name, tmp_path, monkeypatch):
     conditions = generate_obligations(mutated(name, tmp_path, monkeypatch).PROOFS[0])
@@ -151,7 +150,6 @@ def test_a_mutant_gets_a_counterexample(name, tmp_path, monkeypatch):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "paxos-lowest-vote-receive/proposer_informed")
 @pytest.mark.parametrize(
     ("name", "obligation"),
     [("paxos-lowest-vote", "receive/proposer_informed"), ("sent-before-stored", "receive/defined")],

@@ -116,7 +116,6 @@ def test_a_run_of_single_decree_paxos():
         assert run_until(s, lambda s: s.is_answered, list_steps).own().durable.round == 2
 
 
-@pytest.mark.costly
 def test_a_run_of_multi_paxos():
     """The follower still trusts a dead leader, and one of that leader's messages is in flight."""
     s, universe, m = instance("paxos.multi")
@@ -153,7 +152,6 @@ def test_a_run_of_multi_paxos():
         assert (s.own().durable.round, s.servers[b].durable.chosen[0]) == (2, s.wanted)
 
 
-@pytest.mark.costly
 def test_a_run_of_raft():
     """The backlog is limited, and the healthy follower needs a snapshot of two chunks. The
     leader compacts again once the client is answered."""
@@ -207,7 +205,6 @@ def test_a_run_of_raft():
         assert s.own().snapshot_index == 3
 
 
-@pytest.mark.costly
 def test_a_run_of_raft_with_one_voter():
     s, universe, m = instance("raft", groups=[{1}], leader=1, healthy={1}, audible={1})
     with universe:
@@ -285,7 +282,7 @@ BUGS = {
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("raft")
+@pytest.mark.nightly("raft")
 @pytest.mark.parametrize("files", BUGS, ids=lambda x: x.rpartition(".")[2])
 def test_each_stall_breaks_its_obligation(files, tmp_path, monkeypatch):
     bugs = BUGS[files]

@@ -24,7 +24,6 @@ from .changed_files import edit
 from .test_support import RECORDED, assert_fits
 
 
-@pytest.mark.sampled(6, "chunks", "median")
 @pytest.mark.parametrize("check", [x for x in CONTRACT_TESTS if not hasattr(x, "seeds")])
 @settings(max_examples=40, deadline=None, derandomize=True)
 @given(chance=st.randoms(use_true_random=True))
@@ -33,7 +32,6 @@ def test_unread_code_keeps_its_contract(check, chance):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("module", "name", "wrong", "failing"),
     [

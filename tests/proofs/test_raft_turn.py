@@ -26,7 +26,6 @@ from ballotproof.spec.lang.protocol import Disabled
 from .changed_files import edit
 
 
-@pytest.mark.costly
 def test_the_turn_is_proved_with_the_core():
     assert lemmas.TURN_PROOF in raft.PROOFS
     assert host.rules.may_send.__code__ == turn.may_send.__code__
@@ -97,7 +96,6 @@ BUGS = {
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("old", "new", "obligation"), BUGS.values(), ids=BUGS)
 def test_a_bug_in_the_rules_leaves_its_obligation_open(old, new, obligation, monkeypatch, tmp_path):
     text = inspect.getsource(turn)

@@ -52,7 +52,6 @@ NOT_CALLED = {
 """The functions in a core's files that the core does not call."""
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("core", [pytest.param("raft", marks=pytest.mark.slow), *CORES[1:]])
 def test_every_branch_of_unread_code_is_reached(core, tmp_path):
     report = tmp_path / "coverage.json"

@@ -49,7 +49,6 @@ def test_the_shipped_step_is_proved(module, same, tmp_path, monkeypatch):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("module", "old", "new"), WRONG)
 def test_a_wrong_step_is_not(module, old, new, tmp_path, monkeypatch):
     assert not is_proved(module, old, new, tmp_path, monkeypatch)

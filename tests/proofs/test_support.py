@@ -29,7 +29,6 @@ def test_every_proof_is_there() -> None:
     assert list(RECORDED) == [f.identity for f in shipped_proofs()]
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("found", [x for x in PROOFS if x.id != "impl.raft/any-size"])
 def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
     """The Raft core is slow to read, so the test that proves it makes this check."""

@@ -169,13 +169,6 @@ SMALL = [
 PROOFS = [pytest.param(f, id=f.identity) for f in shipped_proofs()]
 
 
-@pytest.mark.sampled(
-    5,
-    "Fast Paxos",
-    "Flexible Paxos, majorities",
-    "Multi-Paxos",
-    "Raft, 2 terms, log 2, 1 message in flight, 1 restart",
-)
 @pytest.mark.parametrize(
     "model",
     [pytest.param(m, id=m.name, marks=[pytest.mark.slow] if m.slow else []) for m in SMALL],
@@ -186,7 +179,6 @@ def test_conjuncts_are_true_where_the_protocol_can_get(model: Model) -> None:
     assert outcome.as_expected
 
 
-@pytest.mark.sampled(2, "paxos.live/any-size")
 @pytest.mark.parametrize(  # the tests of the cores prove them, which includes this
     "found", [x for x in PROOFS if not x.id.startswith("impl.")]
 )

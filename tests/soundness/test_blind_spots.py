@@ -39,7 +39,6 @@ def test_compare_does_not_pass_a_variant_that_drops_a_property():
     assert "Wide drops exclusive, so that was not checked" in output
 
 
-@pytest.mark.sampled(1, "interpret")
 @pytest.mark.parametrize("engine", ["interpret", "native", "python"])
 def test_an_action_that_never_changes_the_state(engine):
     target = f"{CASES / 'liar_as_hinted.py'}/need-3"

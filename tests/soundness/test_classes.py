@@ -231,7 +231,6 @@ def test_what_python_would_do_otherwise_is_an_error(name: str, tmp_path: Path) -
     assert raised.value.code == code
 
 
-@pytest.mark.sampled(10, "deep copies of the usual classes-Engine.PYTHON")
 @pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
 @pytest.mark.parametrize("name", HOLDING)
 def test_every_engine_has_the_result_of_python(name: str, engine: Engine, tmp_path: Path) -> None:

@@ -62,7 +62,6 @@ SAME_STEPS = {"guard_in_loop", "other_text"}
 """Their mutants accept the file, and take the same steps as the Python engine."""
 
 
-@pytest.mark.sampled(34, "set_as_argument", "shared_constant")
 @pytest.mark.parametrize("name", EXPECTED)
 def test_the_verdict_is_that_of_python_or_a_refusal(name: str) -> None:
     (model,) = load(CASES / f"{name}.py").MODELS

@@ -143,7 +143,6 @@ def test_without_validation_the_mutant_gives_a_false_proof(name, tmp_path):
     assert done.exit_code == 0, done.output
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", [
     x if i % 4 == 0 else pytest.param(x, marks=pytest.mark.slow) for i, x in enumerate(MUTANTS)
 ])  # fmt: skip
@@ -205,7 +204,6 @@ Inv == x >= 0"""
     assert (result.exit_code, result.stderr) == (0, "")
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize(
     ("initial", "invariant", "code", "said"),
     [

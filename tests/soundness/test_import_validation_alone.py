@@ -43,14 +43,12 @@ def test_without_validation_the_mutant_gives_a_false_proof(name, tmp_path):
     assert "proved for every size;" in headline
 
 
-@pytest.mark.sampled(5, "an operator primes a LET name")
 @pytest.mark.parametrize("name", IMPORT_MUTANTS)
 def test_validation_finds_constants_with_which_the_module_fails(name, tmp_path):
     done = prove_with_mutant(name, tmp_path)
     assert (done.exit_code, "has no proof for every size" in done.output) == (12, True), done.output
 
 
-@pytest.mark.sampled(3, "a defined element leaves its sort", "two instances share a set")
 @pytest.mark.parametrize("name", sorted(IMPORT_MUTANTS.keys() - EMPTY_SORTS))
 def test_the_comparison_needs_no_failing_run(name, tmp_path):
     with patch.object(cross_check, "_search_module_for_violation", return_value=None):

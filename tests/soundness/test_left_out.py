@@ -84,7 +84,6 @@ WARNED = {
 }
 
 
-@pytest.mark.sampled(10, "named model")
 @pytest.mark.parametrize("name", WARNED)
 def test_strict_fails_on_what_is_left_out(name: str, run: Run) -> None:
     text, warning = WARNED[name]

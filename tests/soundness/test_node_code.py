@@ -99,14 +99,12 @@ EDITS = {
 }
 
 
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize("case", CASES)
 def test_the_verdict_is_right(write, case):
     result, (code, said) = check(write(case)), CASES[case]
     assert (result.exit_code, said in result.output) == (code, True), result.output
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("name", EDITS)
 def test_the_verdict_is_right_after_an_edit(write, name):
     case, edit, code, said = EDITS[name]
@@ -114,7 +112,6 @@ def test_the_verdict_is_right_after_an_edit(write, name):
     assert (result.exit_code, said in result.output) == (code, True), result.output
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("engine", ["reduced", "untranslated", "python", "native"])
 @pytest.mark.parametrize("case", ["never_replies", "time_stops"])
 def test_every_engine_warns_of_an_empty_check(write, monkeypatch, case, engine):
@@ -146,7 +143,6 @@ def test_a_liveness_check_without_a_fair_behaviour_warns(write, monkeypatch):
     )
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("case", "code", "said"),
     [("progress_swallows_error", 65, "BP504"), ("progress_skipped", 15, "not checked with Id=3")],
@@ -163,7 +159,6 @@ def test_prints_stay_out_of_json(write):
     assert json.loads(check(write("prints"), "--json").stdout)["exit_code"] == 12
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("small", [0, node_code.SMALL_STATES], ids=["reduced", "exact"])
 @pytest.mark.parametrize(
     "case", ["stored_lambda", "stored_append", "named_tuples", "most_common", "shared_namespace"]
@@ -212,7 +207,6 @@ def test_a_store_keeps_its_constants_and_quorums(write, edit, said):
         assert not read_fields(new, json.dumps(of_version_3))[1]  # it opens, and is written anew
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("fairness", ["", "random_timing()"])
 @pytest.mark.parametrize("engine", ["interpret", "python", "tables"])
 def test_liveness_does_not_count_an_output_that_a_crash_loses(write, engine, fairness):

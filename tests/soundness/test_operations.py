@@ -78,7 +78,6 @@ def model_with(body: str, folder: Path) -> Model:
     return model
 
 
-@pytest.mark.sampled(11)
 @pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET])
 @pytest.mark.parametrize(
     "body",

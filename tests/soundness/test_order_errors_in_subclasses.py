@@ -58,7 +58,6 @@ def run(folder: Path, command: list[str], *, base: str, variant: str) -> Result:
     return CliRunner().invoke(main, [*command, str(file)])
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("base", "variant", "error"),
     [

@@ -38,7 +38,6 @@ def spike(claim: str, value: int = 0, last: int = 2345) -> str:
     return f"{text}{listed('Spike', nodes=1)}PROOFS = {proofs}"
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("claim", "value"), [
     ("(2 * self.n + 1) / 2 > self.n", 2**53),
     ("1 / 1000 + self.n > self.n", 2**45),
@@ -221,7 +220,6 @@ class Rare(Counts):
 """
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("text", "more", "engine", "code"), [
     pytest.param(REPLACES_TWO_CLASSES, "", "interpret", 12, id="two classes"),
     pytest.param(FIELD_IN_CAPITALS, "constants={'bad': {3210}}", "interpret", 12, id="capitals"),
@@ -338,7 +336,6 @@ class Rare(Spec):
 """
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("payload", "value"), [("bool", "True"), ("tuple[int, ...]", "(1,)")])
 def test_native_code_handles_a_collection_with_fewer_record_classes_than_expected(
     run: Run, payload: str, value: str
@@ -398,7 +395,6 @@ class Hidden(Spec):
 {listed("Hidden", nodes=1)}"""
 
 
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize(("rows", "code"), [
     ("[(x, x) for _, x in enumerate([[0]])]", 65),
     ("[[x for _ in range(2)] for x, _ in zip(lists(), range(2))]", 65),

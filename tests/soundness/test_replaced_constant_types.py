@@ -18,7 +18,6 @@ Inv == x = 0 /\ (Rare => {claim})
 CONFIGURATION = "INIT Init NEXT Next INVARIANT Inv CONSTANTS N = 1 M = 1 S = {a, b} Z = Z K <- E"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("definition", "claim", "condition"),
     [

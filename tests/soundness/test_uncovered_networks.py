@@ -53,7 +53,6 @@ def lock(first: str, second: str, folder: Path):
     return load(file).Lock
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("first", "second", "exit_code"),
     [

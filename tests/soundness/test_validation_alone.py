@@ -63,7 +63,6 @@ def searched(name):
     return check(model, engine=Engine.INTERPRET)
 
 
-@pytest.mark.sampled(18, "captured_field", "inherited_hook", "own_setattr", "private_parameter")
 @pytest.mark.parametrize("name", MUTANTS)
 def test_a_search_is_stopped(name):
     with MUTANTS[name].reverted():
@@ -355,7 +354,6 @@ ENCODING = {
 }
 
 
-@pytest.mark.sampled(9, "framing ignores a write")
 @pytest.mark.parametrize("name", ENCODING)
 def test_a_fault_in_the_encoding_is_stopped(name):
     protocol, fault = ENCODING[name]

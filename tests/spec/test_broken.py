@@ -72,7 +72,7 @@ def repaired(found: FoundModel) -> Model:
     return replace(model, expect=None, **REPAIRS.get(found.module.removeprefix("broken."), above))
 
 
-@pytest.mark.nightly_cases("broken.raft_transfer_keeps_lease")
+@pytest.mark.nightly("broken.raft_transfer_keeps_lease")
 @pytest.mark.slow
 @pytest.mark.parametrize("found", mistakes(), ids=lambda f: f.module)
 def test_without_the_mistake_the_claim_holds(found: FoundModel) -> None:

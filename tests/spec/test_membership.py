@@ -2,15 +2,12 @@
 
 from dataclasses import replace
 
-import pytest
-
 from ballotproof import check
 from ballotproof.spec.raft.election import Server, Term
 from ballotproof.spec.raft.membership_single import MODELS, SingleServerChange
 from ballotproof.spec.raft.replication import Value
 
 
-@pytest.mark.costly
 def test_a_restarted_leader_may_find_two_changes_above_its_commit_index():
     model = replace(
         MODELS[1],

@@ -22,14 +22,13 @@ def has_a_recorded_counterexample(found: FoundModel) -> bool:
     return found.module.startswith("broken.") and not isinstance(found.model.expect, Holds)
 
 
-@pytest.mark.sampled(20)
 @pytest.mark.parametrize("found", [f for f in MODELS if not f.model.slow], ids=lambda f: f.identity)
 def test_a_model_of_the_survey(found: FoundModel) -> None:
     """CI runs `make survey` instead."""
     test_yields_what_it_says(found)
 
 
-@pytest.mark.nightly_cases(
+@pytest.mark.nightly(
     "raft.deployed/3-servers-1-term-log-1-1-read",
     "raft.lease_reads/kept-meanwhile-elections-3-servers-2-terms-time-out-3-lease-1",
 )
@@ -46,7 +45,6 @@ def test_yields_what_it_says(found: FoundModel) -> None:
     assert outcome.code is ExitCode.HOLDS
 
 
-@pytest.mark.sampled(71)
 @pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
 def test_says_exactly_what_to_expect(found: FoundModel) -> None:
     """No shipped model is without an expectation, and none leaves out a figure. Only the reduced

@@ -35,7 +35,6 @@ def test_tlc_finds_the_same_states(same: Same) -> None:
     assert (theirs.distinct, theirs.depth) == (mine.states, mine.depth)
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(not spin.found(), reason="needs spin and gcc")
 def test_spin_finds_the_same_states_and_steps() -> None:
     mine, theirs = explored("paxos-2"), spin.explored(2, breadth_first=True)

@@ -40,7 +40,6 @@ def test_every_shipped_proof_is_measured() -> None:
     assert {f.module for f in shipped_proofs()} == measured >= MYPYVY.keys()
 
 
-@pytest.mark.costly
 def test_answers_are_counted() -> None:
     if cvc5_version() is None:
         pytest.skip("cvc5 is not installed")
@@ -127,7 +126,6 @@ def test_without_a_peer_the_row_says_so(monkeypatch: pytest.MonkeyPatch, tmp_pat
     assert rows[1].figure.startswith("not measured: needs a checkout of mypyvy")
 
 
-@pytest.mark.costly
 def test_certificates_are_measured_against_the_proof_alone() -> None:
     assert certified("consensus").size_bytes > 0
     made = Certified(1000, proving_s=2.0, certifying_s=5.0, checking_s=0.5)

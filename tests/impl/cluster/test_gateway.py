@@ -59,7 +59,6 @@ def asked_of_etcd(folder, seed, count):
             yield user, path, request, compared(path, status, parts)
 
 
-@pytest.mark.sampled(1, "every answer poured, and every put a task")
 @pytest.mark.parametrize("way", ["as usual", "every answer poured, and every put a task"])
 def test_answers_are_those_that_etcd_gave(way, monkeypatch):
     if way != "as usual":

@@ -195,7 +195,6 @@ def test_a_slow_watch_catches_up_or_is_told_that_it_cannot():
     assert (events(slower), slower.parts[-1]["result"]["compact_revision"]) == ([], "100")
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(3))
 def test_watches_that_are_passed_over_are_told_what_they_are_when_all_are_fed(seed, monkeypatch):
     def told():

@@ -73,7 +73,6 @@ def answer_of(reply):
     return {name: x for name, x in reply.parts[0].items() if name != "TTL"}
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.usefixtures("few_keys_are_slow")
 @pytest.mark.parametrize("name", REQUESTS)
 def test_a_slow_request_keeps_the_leader_and_gives_the_same_answer(name):
@@ -343,7 +342,6 @@ def run_with_faults(seed, monkeypatch, *, traced):
     return run.run_and_check() + Counter(jobs=len(jobs))
 
 
-@pytest.mark.costly
 def test_random_runs_with_slow_work_are_linearizable_and_replay(monkeypatch):
     runs = [run_with_faults(seed, monkeypatch, traced=False) for seed in (0, 1, 2, 3, 0)]
     assert all(x["jobs"] > 20 and x["answers"] > 20 for x in runs)

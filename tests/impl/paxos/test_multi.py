@@ -465,7 +465,6 @@ class Net:
                 self.give(n, Compact(len(self.executed[n]) - 2, b""))
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize("seed", range(12))
 def test_servers_agree_and_come_far_whatever_the_network_does(seed: int) -> None:
     net = Net(seed)

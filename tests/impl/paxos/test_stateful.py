@@ -240,7 +240,6 @@ class Log(Anything):
 SETTINGS = settings(max_examples=120, stateful_step_count=60, deadline=None)
 
 
-@pytest.mark.costly
 # What is drawn depends on which modules are loaded: Hypothesis looks for constants in them. So no
 # more is asked for than that something happened.
 def test_one_decision() -> None:
@@ -328,7 +327,6 @@ class SlotVotesForgotten(MultiPaxosRefinement):
 FIRST_FAILURE = settings(SETTINGS, max_examples=12_000, phases=[Phase.generate], print_blob=False)
 
 
-@pytest.mark.sampled(1, "PromiseForgotten")
 @pytest.mark.parametrize(
     "wrong", [NoVotesSeen, NoPromiseKept, OneVoteEnough, PromiseForgotten, RoundForgotten]
 )

@@ -8,7 +8,6 @@ for (RD1); what is on the disk is what the server has in mind.
 from __future__ import annotations
 
 import hypothesis.strategies as st
-import pytest
 from hypothesis import settings
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
@@ -150,5 +149,5 @@ class Anything(RuleBasedStateMachine):
                 assert self.leaders.setdefault(s.term, s.me) == s.me
 
 
-TestAnything = pytest.mark.costly(Anything.TestCase)
+TestAnything = Anything.TestCase
 TestAnything.settings = settings(max_examples=80, stateful_step_count=80, deadline=None)

@@ -51,7 +51,6 @@ def forgetting(self, command, hand_over=StateMachine._apply_range_move_step):
     )
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("where", "name", "mistake", "said"),
     [
@@ -106,7 +105,6 @@ def test_a_leader_that_loses_what_it_has_sent_conforms():
     assert short_run()["lose_tail"] == 1
 
 
-@pytest.mark.sampled(1, "one copy commits")
 @pytest.mark.parametrize(
     ("where", "name", "mistake", "said"),
     [
@@ -215,7 +213,6 @@ MISTAKES = {
 }
 
 
-@pytest.mark.sampled(5, "a read joins a question under way")
 @pytest.mark.parametrize("what", MISTAKES)
 def test_a_trace_shows_a_mistake_of_reads_or_sessions(monkeypatch, what):
     *mistake, said = MISTAKES[what]

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import pytest
 from click.testing import CliRunner
 
 from ballotproof.impl.refine.conform import main
 
 
-@pytest.mark.costly
 def test_deep_explores_as_many_worlds_as_asked_for() -> None:
     result = CliRunner().invoke(main, ["--deep", "30000"])
     assert result.exit_code == 0, result.output

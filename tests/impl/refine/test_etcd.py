@@ -46,7 +46,6 @@ def text_of(lines: list[Line]) -> str:
     return "".join(json.dumps(line) + "\n" for line in lines)
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(4))
 def test_a_run_with_elections_loss_and_crashes_keeps_the_rules(seed: int) -> None:
     counts = check(simulate_trace(seed).text())
@@ -234,7 +233,6 @@ DAMAGES: list[tuple[Callable[[list[Line]], int], str]] = [
 ]
 
 
-@pytest.mark.sampled(23, "damage-there is no role")
 @pytest.mark.parametrize(("damage", "why"), DAMAGES)
 def test_a_damaged_trace_is_refused(damage: Callable[[list[Line]], int], why: str) -> None:
     lines = lines_of()

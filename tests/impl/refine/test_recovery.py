@@ -18,7 +18,6 @@ TARGETS = [
 ]
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("target", TARGETS)
 def test_each_bare_majority_recovers(target):
     goal = "output" if target == "nodes.paxos" else None

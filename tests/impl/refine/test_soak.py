@@ -11,7 +11,6 @@ from ballotproof.impl.paxos.multi.server import Options
 from ballotproof.impl.refine.soak import judged, main, stalled, stuck, unsettled
 
 
-@pytest.mark.sampled(3, "raft, leases and clocks of different rates")
 @pytest.mark.parametrize("kind", range(len(KINDS)), ids=lambda k: KINDS[k].name)
 def test_runs(kind: int, sample: bool) -> None:
     answered = 0
@@ -23,7 +22,6 @@ def test_runs(kind: int, sample: bool) -> None:
     assert answered > (10 if sample else 200)
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(60))
 def test_once_faults_have_ended_clients_are_answered_and_changes_come_to_an_end(seed: int) -> None:
     assert stuck(calm(seed)) is None

@@ -47,7 +47,6 @@ def test_every_step_is_steps_of_the_specification() -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", [0, 1])
 def test_steps_that_wait_for_the_disk(seed: int) -> None:
     """What a server did while a sync was under way is judged when it is carried out, and what was
@@ -90,7 +89,6 @@ DECREE = [x for x in JUDGED.values() if x.specification == "paxos.single_decree"
 MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration"]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("judged", "runs"), [(DECREE, 6), (MULTI, 2)], ids=["one", "many"])
 def test_every_step_of_paxos(judged: list[RefinementCheckedSimulation], runs: int) -> None:
     """With crashes, lost messages and groups that change."""

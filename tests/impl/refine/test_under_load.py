@@ -44,7 +44,6 @@ FAULTS = {
 }
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_missing_rule_is_found_and_its_seed_repeats_it(fault, monkeypatch):
     core, *edit = FAULTS[fault]
@@ -69,7 +68,6 @@ def test_node_code_is_refused():
         check_recovery("nodes.abd", load=True)
 
 
-@pytest.mark.costly
 @pytest.mark.xfail(reason="after a broken connection, Raft repairs one lost chunk per heartbeat")
 def test_a_broken_connection_costs_at_most_a_second_copy():
     assert check_recovery("impl.raft", load=True, seed=7300177, recoveries=1).stall is None

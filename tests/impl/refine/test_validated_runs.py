@@ -5,7 +5,6 @@ import pytest
 from ballotproof.impl.refine.validated_runs import VALIDATED_KINDS, validate_run
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("words", "specification", "actions"),
     [

@@ -47,7 +47,6 @@ def test_the_first_branch_for_a_class_decides(message, handler):
     assert find_message_handler([Polling.on_message, Raft.on_message], message) == handler
 
 
-@pytest.mark.costly
 def test_a_page_quotes_the_handler_with_the_method_that_the_variant_has_changed(tmp_path):
     bug = "broken.node_raft_no_up_to_date_check/3-servers-2-terms"
     assert run_here(["check", bug, "--html", "run.html"], tmp_path)[0] == 0

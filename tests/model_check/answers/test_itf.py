@@ -198,7 +198,6 @@ def behaviours(draw: Callable[[Any], Any]) -> tuple[NetworkModel, Behaviour]:
     return network, Behaviour(draw(states(network)), tuple(steps))
 
 
-@pytest.mark.costly
 @given(behaviours())
 def test_reading_what_was_written_gives_an_equal_behaviour(
     drawn: tuple[NetworkModel, Behaviour],

@@ -68,7 +68,6 @@ class Trusting(MultiPaxos):
 """
 
 
-@pytest.mark.costly
 def test_a_paxos_variant_has_its_slots_its_field_and_its_messages(tmp_path):
     (tmp_path / "trusting.py").write_text(TRUSTING, "utf-8")
     words = ["check", "trusting.py/3-nodes-2-ballots", "--no-grow", "--figure", "run.svg"]
@@ -131,7 +130,6 @@ MODELS = [Model(name="two", protocol=Peers, sizes={Id: 2})]
 """
 
 
-@pytest.mark.costly
 def test_the_latex_of_node_code_has_symbols_for_signs_and_greek_letters(tmp_path):
     (tmp_path / "greek.py").write_text(GREEK, "utf-8")
     assert run_here(["export", "greek.py", "--to", "latex"], tmp_path)[0] == 0

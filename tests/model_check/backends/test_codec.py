@@ -118,7 +118,6 @@ def snapshots(model: Model, count: int) -> list[Any]:
     return found
 
 
-@pytest.mark.sampled(2, "FIFO network, a restart")
 @pytest.mark.parametrize("model", MODELS, ids=lambda m: m.name)
 def test_states_there_and_back(model: Model) -> None:
     """Snapshots of plain Python, states, and the cells of the interpreter."""

@@ -17,7 +17,6 @@ from ...agree.random_specs import from_seed
 from ...agree.two_engines import loaded
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize("seed", range(8))
 def test_of_random_specifications(seed, monkeypatch):
     for name, small in (("WARM_UP_STATES", 0), ("HIT_RATE_WINDOW", 16), ("MAX_ENTRIES", 32)):
@@ -31,7 +30,6 @@ def test_of_random_specifications(seed, monkeypatch):
             states += {x.target for x in computed}.difference(states)
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize(
     "seed", [pytest.param(x, marks=[pytest.mark.slow] * (x >= 8)) for x in range(300)]
 )

@@ -19,7 +19,6 @@ class Silent(abd.AbdCluster):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "9")
 @pytest.mark.parametrize("steps", [8, 9, 12])
 def test_a_violation_counts_exactly_from_its_length(steps, monkeypatch):
     monkeypatch.setattr(bound_nodes, "FORMULA_S", 0.01)

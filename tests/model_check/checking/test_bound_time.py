@@ -63,7 +63,6 @@ def test_a_formula_stops_growing():
         ]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", SolverName)
 def test_the_solver_stops_within_a_query(name, monkeypatch):
     """Thirty pigeons in twenty-nine holes take far longer than any test may."""

@@ -101,7 +101,6 @@ def calls(found: InclusionResult) -> list[str] | None:
     return None if found.run is None else [step.action for step in found.run.steps]
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("worth", [1, 1000], ids=["machine code", "interpreter"])
 @pytest.mark.parametrize(
     ("mine", "gained", "lost"),

@@ -144,7 +144,6 @@ def test_the_lines_are_those_that_python_runs(limit: int) -> None:
     assert {p.span.line for p in found.places if p.count} == run_lines(model)
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("engine", Engine)
 def test_every_engine_tells_what_is_never_reached(engine: Engine) -> None:
     told = check(TWO, engine=engine, coverage=True).evidence.warnings

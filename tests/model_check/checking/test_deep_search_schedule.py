@@ -39,7 +39,6 @@ def bound(*arguments):
     return result.exit_code, " ".join(result.output.split())
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "name", ["paxos_forgotten_vote", "raft_no_step_down", "logless_no_overlap"]
 )
@@ -71,14 +70,12 @@ def test_any_reports_a_counterexample_within_the_bound():
     assert answer["search"].endswith("not proved shortest")
 
 
-@pytest.mark.costly
 def test_a_counterexample_beyond_the_bound_is_not_reported():
     code, output = bound(BUG, "--steps", "11", "--any")
     assert code == 0
     assert output.startswith("holds")
 
 
-@pytest.mark.costly
 def test_the_first_counterexample_is_announced_and_a_shortest_one_reported():
     _, output = bound(BUG, "--steps", "20")
     notice, report = output.split("; looking for a shorter counterexample (Ctrl-C shows this one)")
@@ -87,7 +84,6 @@ def test_the_first_counterexample_is_announced_and_a_shortest_one_reported():
     assert "shorter" not in report
 
 
-@pytest.mark.sampled(1, "KeyboardInterrupt")
 @pytest.mark.parametrize("limit", [TimeoutError, MemoryError, KeyboardInterrupt])
 def test_a_limit_keeps_the_counterexample(limit, monkeypatch):
     unroll_step = Unrolling.unroll_step

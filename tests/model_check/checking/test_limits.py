@@ -38,7 +38,6 @@ def run(*words: object) -> tuple[int, str]:
     return done.exit_code, done.output
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("kind", DEEP)
 def test_a_deep_text_is_checked(kind: str, tmp_path: Path) -> None:
     path = tmp_path / f"deep_{kind}.py"

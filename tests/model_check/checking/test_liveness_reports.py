@@ -196,7 +196,6 @@ class UntranslatedCluster(OnceCluster, Cluster[Untranslated]): ...
 class StarvedCluster(OnceCluster, Cluster[Starved]): ...
 
 
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize(
     ("cluster", "size", "fairness", "said"),
     [
@@ -310,7 +309,6 @@ def test_a_goal_that_is_always_true_is_warned_of():
     assert "has_term asks for no step" in warning.message
 
 
-@pytest.mark.costly
 def test_a_full_network_is_named():
     (model,) = [x for x in live.MODELS if x.name == "the leader is left alone"]
     sizes = {**dict.fromkeys(model.sizes, 2), Server: 3}

@@ -88,7 +88,6 @@ def test_the_interpreter_judges_every_state_as_python_does() -> None:
 CLAIMS = ("served", "comes_free", "quiet")
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize("engine", Engine)
 @pytest.mark.parametrize(
     ("model", "violated"),

@@ -50,7 +50,6 @@ ANY = "require(any(n == {} or (1,)[self.index] > 0 for n in {}))"
 LOOP = "for x in frozenset({{1, 8}}): require(x != {} and (1,)[self.index] > 0)"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("name", "base", "statement"),
     [

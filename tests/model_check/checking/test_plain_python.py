@@ -39,7 +39,6 @@ def test_states_may_be_counted_with_or_without_the_order_of_dicts(states, is_rig
         assert outcome_of(check(replace(model, expect=expect)), expect).as_expected is is_right
 
 
-@pytest.mark.costly
 def test_a_large_int_is_refused_only_if_native_code_was_asked_for():
     with load("large_hash") as (model,):
         assert isinstance(check(replace(model, symmetry=True)), Holds)
@@ -60,7 +59,6 @@ def test_a_bug_behind_a_tie_is_found_on_seven_nodes():
     assert failure.violation.name == "agreement"
 
 
-@pytest.mark.costly
 def test_a_run_that_fails_only_in_the_fixed_order_is_no_counterexample():
     """In Python, the last key of a dict is the one that was added last."""
     old = "self.got[sender] = message.n"

@@ -46,7 +46,6 @@ def test_orbits_are_explored_where_counts_can_be_compared(
     assert uses_symmetry(model, engine, order) is reduced
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
 def test_states_and_orbits_are_compared_with_what_is_expected_of_each(engine: Engine) -> None:
     model = replace(VOTING, expect=replace(STATES, orbits=77))

@@ -56,7 +56,6 @@ def test_the_command_that_sweep_prints_checks_the_same_class(file):
     assert run(*again).exit_code == 12
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("command", ["check", "simulate", "bound"])
 def test_a_command_says_that_it_leaves_the_base_out(file, command):
     assert "::Lock is left out" in run(command, file, "--size", "Node=2").stderr

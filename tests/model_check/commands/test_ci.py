@@ -139,7 +139,6 @@ def test_what_has_not_changed_is_known_and_what_has_comes_first(project: Path) -
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     ("most", "file"),
     [
@@ -536,7 +535,6 @@ def test_the_action_and_the_examples_follow_their_schemas() -> None:
     assert loaded(shown[".pre-commit-config.yaml"])["repos"][0]["hooks"] == [{"id": hook["id"]}]
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(shutil.which("bash") is None, reason="needs bash")
 def test_the_script_of_the_action_runs_and_its_answers_serve_another_process(project) -> None:
     steps = loaded((ROOT / "action.yml").read_text())["runs"]["steps"]

@@ -4,8 +4,6 @@ import asyncio
 import inspect
 import sys
 
-import pytest
-
 from ballotproof.examples import lease
 
 TEXT = inspect.getsource(lease) + "print('no part of the protocol')\n"
@@ -74,7 +72,6 @@ async def session(file):
         await client.stop()
 
 
-@pytest.mark.costly
 def test_open_check_edit_save(tmp_path):
     file = tmp_path / "my specs" / "mine.py"
     file.parent.mkdir()

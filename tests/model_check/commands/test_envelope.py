@@ -57,7 +57,6 @@ def test_the_schema_is_one():
     Draft202012Validator.check_schema(SCHEMA)
 
 
-@pytest.mark.sampled(10)
 @pytest.mark.parametrize(
     ("line", "status"),
     [

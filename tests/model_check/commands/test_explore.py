@@ -60,7 +60,6 @@ def test_the_server_answers_this_machine_only() -> None:
         server.shutdown()
 
 
-@pytest.mark.costly
 def test_what_is_too_large_for_a_page_is_refused() -> None:
     result = CliRunner().invoke(main, ["explore", "voting/3-acceptors-3-ballots", "--html", "x"])
     assert result.exit_code == 64

@@ -123,7 +123,6 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
     }
 
 
-@pytest.mark.costly
 def test_a_small_model_is_checked_without_solvers_compilers_and_other_specifications() -> None:
     modules = imported("check", "paxos.single_decree/3-acceptors-2-ballots")
     assert not modules & (HEAVY | SLOW)
@@ -142,7 +141,6 @@ def test_a_small_model_is_checked_without_solvers_compilers_and_other_specificat
     }
 
 
-@pytest.mark.costly
 def test_machine_code_needs_the_compiler_and_no_solver() -> None:
     model = "paxos.single_decree/3-acceptors-2-ballots"
     modules = imported("check", model, "--engine", "native")
@@ -171,7 +169,6 @@ def test_a_violation_with_its_counterexample(tmp_path: Path) -> None:
     assert "small violated in 2 steps for Node=2\n" in text
 
 
-@pytest.mark.sampled(15)
 @pytest.mark.parametrize(
     ("step", "more", "model", "options", "code"),
     [
@@ -587,7 +584,6 @@ def program(*arguments: str, **environment: str) -> subprocess.CompletedProcess[
     )
 
 
-@pytest.mark.costly
 def test_the_program_exits_with_the_code() -> None:
     held = program("check", "consensus")
     assert (held.returncode, held.stderr) == (0, "")
@@ -598,7 +594,6 @@ def test_the_program_exits_with_the_code() -> None:
     assert program("--version").stdout.startswith("ballotproof")
 
 
-@pytest.mark.costly
 def test_an_output_that_cannot_show_lines_gets_ascii() -> None:
     made = program("check", "paxos_ballot_reuse", PYTHONIOENCODING="ascii")
     assert made.returncode == 0
@@ -623,7 +618,6 @@ def test_a_closed_pipe_is_no_error() -> None:
         assert process.wait(timeout=60) == 141
 
 
-@pytest.mark.costly
 def test_control_c_ends_with_the_figures_so_far(tmp_path: Path) -> None:
     """Also: a terminal sees progress, here at the far end of a pseudo-terminal."""
     file = spec(tmp_path)

@@ -134,7 +134,6 @@ def count_states(target, words, folder):
     return [x["states"] for x in json.loads(text[text.index("{") :])["models"]]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("target", OBEYED)
 def test_an_option_is_obeyed_or_refused(target, folder):
     usual, obeyed = count_states(target, [], folder), set()
@@ -157,7 +156,6 @@ COMMANDS = {
 }
 
 
-@pytest.mark.sampled(11)
 @pytest.mark.parametrize("target", OBEYED)
 @pytest.mark.parametrize("command", COMMANDS)
 def test_no_command_accepts_what_check_refuses(command, target, folder):

@@ -55,7 +55,6 @@ def exit_codes_by_interrupted_search(words: str, monkeypatch: pytest.MonkeyPatch
     return codes
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("words", "most"),
     [("bound M.tla --depth 1", 5), ("bound M.tla --depth 1", 4), ("prove M.tla", 5)],
@@ -119,7 +118,6 @@ PROOFS = [Proof(name="flags", protocol=Flags, of=Flags, instances=[MODEL])]
 """
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "words",
     [

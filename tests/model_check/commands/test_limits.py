@@ -14,7 +14,7 @@ import pytest
 from ballotproof.model_check.runs.limits.processes import list_family
 from benchmarks.checking.limits import FILES, NODE, SPECIFICATION
 
-pytestmark = [pytest.mark.costly, pytest.mark.skipif(sys.platform != "linux", reason="/proc")]
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="/proc")
 
 SCHEMA = json.loads((Path(__file__).parents[3] / "docs/reference/verdict.schema.json").read_bytes())
 OWN = {

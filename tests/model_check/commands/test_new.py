@@ -27,7 +27,6 @@ def said(*command: str) -> tuple[int, str]:
     return run.exit_code, run.output
 
 
-@pytest.mark.costly
 def test_a_variant_that_changes_nothing_yet(folder: Path) -> None:
     code, text = said("new", "my_paxos", "--base", "paxos.single_decree", "--change", "accept")
     assert code == 0, text
@@ -40,7 +39,6 @@ def test_a_variant_that_changes_nothing_yet(folder: Path) -> None:
     assert "Of the 77 proof obligations of SingleDecreeProof, 77 still hold." in text
 
 
-@pytest.mark.costly
 def test_a_protocol_of_ones_own(folder: Path) -> None:
     assert said("new", "my_lock")[0] == 0
     code, text = said("check", "my_lock.py", "--strict")
@@ -80,7 +78,6 @@ def test_helpers_and_rules_that_extend_others(folder: Path, base, rule, text) ->
     assert said("show", "mine.py", "--ir")[0] == 0
 
 
-@pytest.mark.costly
 def test_what_a_change_does(folder: Path) -> None:
     said("new", "my_paxos", "--base", "paxos.single_decree", "--change", "accept")
     file = folder / "my_paxos.py"

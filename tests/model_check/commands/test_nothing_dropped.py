@@ -264,7 +264,6 @@ UNSENT = "@invariant\n    def unsent(self) -> bool: return Ping(False) not in se
 FLIPS = "@step_invariant\n    def flips(self, after: 'Echo') -> bool: return after.on != self.on"
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize(
     ("stated", "network", "warns"),
     [

@@ -60,7 +60,6 @@ def test_the_whole_help_stays_available(on_terminal):
     assert {*main.commands, "Exit"} <= {*on_terminal("--help-all").split()}
 
 
-@pytest.mark.costly
 def test_all_models_are_listed_on_request_and_to_programs(on_terminal):
     everything = on_terminal("list", "--all")
     assert everything.endswith(CliRunner().invoke(main, ["list"]).stdout)
@@ -83,7 +82,6 @@ def options_of(command, path=""):
         yield from options_of(inner, f"{path} {name}")
 
 
-@pytest.mark.costly
 def test_an_option_with_another_name_has_the_common_one_too():
     common = {"--threads": "--jobs", "--dir": "--data", "--states": "--max-states"}
     common |= {"--deadline-s": "--time", "--servers": "--nodes", "--walks": "--runs"}

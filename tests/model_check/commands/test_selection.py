@@ -55,7 +55,6 @@ PROOFS = [proof(Good, model(Good, "large", slow=True)), proof(Bad, slow=True)]""
 ORBITS = "MODELS = [model(Bad, properties=[], symmetry=False, expect=Holds({}))]"
 
 
-@pytest.mark.sampled(10)
 @pytest.mark.parametrize(
     ("lists", "command", "code", "said"),
     [

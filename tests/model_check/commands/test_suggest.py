@@ -169,7 +169,6 @@ def test_no_lemma_makes_a_false_claim_true(
     assert not proof["lemmas"]
 
 
-@pytest.mark.costly
 def test_what_is_proposed_can_be_pasted(
     tmp_path: Path, leave_out: LeaveOut, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -69,7 +69,6 @@ def cells(result: Result, name: str) -> list[str]:
     return re.split(r"  +", line)[1:-1]
 
 
-@pytest.mark.costly
 def test_a_row_has_what_three_ways_found() -> None:
     result = survey("consensus", "broken.paxos_own_value", "--quiet")
     assert result.exit_code == 0
@@ -178,7 +177,6 @@ def test_the_proofs_in_a_folder_are_proved(tmp_path: Path) -> None:
     assert cells(of_folder, file)[-1].endswith("!")
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("jobs", [1, 2])
 def test_a_failed_main_result_is_shown_and_decides(jobs, tmp_path, monkeypatch) -> None:
     file = counter(tmp_path, "self.count != -1")  # true, but not inductive

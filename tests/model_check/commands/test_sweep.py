@@ -376,7 +376,6 @@ OPEN = {
 }
 
 
-@pytest.mark.sampled(4, "faulty->=-12", "quorums->=-12", "size->-0")
 @pytest.mark.parametrize(("op", "code"), [(">=", 12), (">", 0)])
 @pytest.mark.parametrize("what", OPEN)
 def test_constants_vary_exactly_as_far_as_the_assumptions_allow(tmp_path, what, op, code):

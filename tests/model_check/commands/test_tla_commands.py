@@ -70,7 +70,6 @@ def headline(*words: str) -> tuple[int, str]:
 
 
 # ------------------------------------------------------------------------------ bound and prove
-@pytest.mark.costly
 def test_an_inductive_invariant_is_proved_for_every_size() -> None:
     code, said = headline("prove", write("INVARIANT Exclusive"), "-j", "1")
     assert code == 0
@@ -86,7 +85,6 @@ def test_a_false_invariant_is_not_proved() -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2, "ACTION_CONSTRAINT Slow-Slow-bound", "POSTCONDITION Done-Done-bound")
 @pytest.mark.parametrize("command", ["bound", "prove -j 1"])
 @pytest.mark.parametrize(
     ("configuration", "dropped"),
@@ -215,7 +213,6 @@ def test_selecting_an_imported_property_is_green_for_that_alone() -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("formula", "code"),
     [
@@ -233,7 +230,6 @@ def test_bound_is_green_only_if_it_checks_every_part_of_a_selected_property(
     assert headline("bound", file, "--property", "Exclusive", "--property", "Parts")[0] == code
 
 
-@pytest.mark.sampled(1, "bound")
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_a_view_and_a_replaced_definition_show_in_the_headline(command: str) -> None:
     file = write("INVARIANT Exclusive\nVIEW Holders\nCONSTANT Limit = 7")
@@ -251,7 +247,6 @@ def test_a_counterexample_points_at_the_module_and_replays() -> None:
     assert run("replay", "bug.json").exit_code == 12
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("constant", "code"), [("Most=2", 12), ("Most=1", 64), ("Node={n1, n2, n3}", 64)]
 )

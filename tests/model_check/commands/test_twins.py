@@ -116,7 +116,6 @@ def test_the_twins_are_what_they_should_be(twin: Twin, files) -> None:
         assert (result.exit_code, summarise(result).get("states")) == (twin.exit_code, twin.states)
 
 
-@pytest.mark.sampled(9)
 @every_twin
 @pytest.mark.parametrize("options", CHECK)
 def test_check(twin: Twin, options: str, files) -> None:
@@ -130,7 +129,6 @@ def test_check(twin: Twin, options: str, files) -> None:
     assert_same_outputs()
 
 
-@pytest.mark.sampled(4)
 @every_twin
 @pytest.mark.parametrize("options", SIMULATE)
 def test_simulate(twin: Twin, options: str, files) -> None:
@@ -166,7 +164,6 @@ def test_coverage_counts_the_evaluations_of_a_guard(files) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", ["Tank", "Spill", "Capped", "Seats"])
 def test_a_resumed_search_ends_like_an_uninterrupted_one(name: str, files) -> None:
     whole = summarise(run("check", files[name][0], "--json", "--engine", "native"))
@@ -209,7 +206,6 @@ def test_the_page_of_a_counterexample(name: str, files) -> None:
     assert tla["rules"]["Fill"]["text"] == "Fill == level < Capacity /\\ level' = level + 1"
 
 
-@pytest.mark.sampled(12)
 @every_twin
 @pytest.mark.parametrize("options", ["", "--const Capacity=1"])
 def test_explore(twin: Twin, options: str, files) -> None:
@@ -236,7 +232,6 @@ def test_dot(twin: Twin, files) -> None:
         assert tla == python
 
 
-@pytest.mark.sampled(4)
 @every_twin
 def test_an_exported_trace_replays_with_the_same_result(twin: Twin, files) -> None:
     run_both(files[twin.name], "export", "--to itf -o OUT")
@@ -250,7 +245,6 @@ def test_an_exported_trace_replays_with_the_same_result(twin: Twin, files) -> No
     assert [s["broken"] for s in tla["states"]] == [s["broken"] for s in python["states"]]
 
 
-@pytest.mark.sampled(3)
 @every_twin
 @pytest.mark.parametrize("options", ["", "--depth 3", "--property Sane", "--const Capacity=4"])
 def test_bound(twin: Twin, options: str, files) -> None:
@@ -259,7 +253,6 @@ def test_bound(twin: Twin, options: str, files) -> None:
     assert python.exit_code in (0, 12)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["Spill", "Stuck", "Live"])
 def test_compare(name: str, files) -> None:
     python, tla = (
@@ -275,7 +268,6 @@ def test_compare(name: str, files) -> None:
         assert here[side]["claims"].items() >= there[side]["claims"].items()
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", ["Tank", "Capped", "Live"])
 def test_a_module_and_its_twin_refine_each_other(name: str, files) -> None:
     for pair in (files[name], files[name][::-1]):

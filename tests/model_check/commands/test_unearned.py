@@ -24,7 +24,6 @@ CUT = """
 """
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("more", "command", "code", "said"),
     [

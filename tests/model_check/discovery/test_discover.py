@@ -92,7 +92,6 @@ def test_the_names_of_a_model(target: str) -> None:
     assert FoundModel("paxos.single_decree", MODELS[0]) in find_models(target)
 
 
-@pytest.mark.costly
 def test_module_and_slug_name_one_model() -> None:
     for found in shipped_models():
         assert find_models(found.identity) == [found]

@@ -178,7 +178,6 @@ def test_an_engine_that_cannot_is_asked_once(monkeypatch: pytest.MonkeyPatch) ->
     assert outcome.result.complete
 
 
-@pytest.mark.costly
 def test_a_start_that_takes_all_the_time_loses_nothing() -> None:
     """What the interpreter has seen until then is the answer."""
     system = build_transition_system(TWO_PHASE, Engine.INTERPRET)
@@ -233,7 +232,6 @@ def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
 
 
 # ----------------------------------------------------------------------- with the real engine
-@pytest.mark.costly
 def test_the_answer_is_the_same_and_names_both_engines(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(engine_takeover, "WORTH_STEPS", 1_000)
     for model in (TWO_PHASE, counters(15), counters(15, broken=True)):

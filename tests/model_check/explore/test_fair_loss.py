@@ -244,7 +244,6 @@ def compare_random_timing(seed):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("compare", [compare_fair_loss, compare_random_timing])
 def test_the_checker_agrees_with_the_definition(compare):
     results = [x for x in map(compare, range(40)) if x is not None]

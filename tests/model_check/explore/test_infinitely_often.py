@@ -56,7 +56,6 @@ def draw_conjunct(random):
     )
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(3))
 def test_the_tableau_finds_a_lasso_for_the_same_random_formulas(seed, monkeypatch):
     random, answers = Random(seed), []

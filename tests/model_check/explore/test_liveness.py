@@ -238,7 +238,6 @@ def random_states(chance: random.Random) -> set[int]:
     return {s for s in range(SIZE) if chance.random() < 0.4}
 
 
-@pytest.mark.sampled(1, "TemporalOperator.LEADS_TO-False")
 @pytest.mark.parametrize("by_product", [False, True])
 @pytest.mark.parametrize("form", TemporalOperator)
 def test_every_claim_agrees_with_all_sets_of_states(

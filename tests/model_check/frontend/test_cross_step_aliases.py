@@ -33,7 +33,6 @@ def shared_fields(text: str) -> list[tuple[str, ...]]:
         return [x.fields for x in find_cross_step_aliases(model, ())]
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize(
     ("shared", "steps", "fields"),
     [

@@ -37,14 +37,12 @@ def test_a_counterexample_is_shown_saved_and_replayed() -> None:
     assert "all 4 steps are real; broken: one_length" in run(12, "replay", "t.itf.json")
 
 
-@pytest.mark.costly
 def test_sharing_is_reported_once_although_every_model_holds() -> None:
     shared = TEXT.replace("list(m.entries)", "m.entries")
     Path("shared.py").write_text(shared, encoding="utf-8")
     assert run(0, "check", "shared.py", "--property", "short").count("may now share") == 1
 
 
-@pytest.mark.costly
 def test_explore_and_compare() -> None:
     assert "121 states" in run(0, "explore", MODEL, "--html", "e.html")
     compared = run(0, "compare", "replicas.py::Plain", "replicas.py::Quiet")
@@ -67,7 +65,6 @@ def test_the_exports_spell_strings_as_written() -> None:
     assert "The base class" not in typeset
 
 
-@pytest.mark.sampled(10)
 @pytest.mark.parametrize(
     ("state", "code"),
     [

@@ -34,7 +34,6 @@ def load_and_run(text: str, file: Path, code: str) -> Model:
     return model
 
 
-@pytest.mark.sampled(30)
 @pytest.mark.parametrize("hint", HINTS, ids=lambda hint: hint.code)
 def test_following_the_hint_works(hint: Hint, tmp_path: Path) -> None:
     text = hint.wrong if isinstance(hint.wrong, str) else hint.wrong.text

@@ -35,7 +35,6 @@ def helper_module(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[N
         del sys.modules["helper_module"]
 
 
-@pytest.mark.sampled(33)
 @pytest.mark.usefixtures("helper_module")
 @pytest.mark.parametrize("name", IDIOMS)
 def test_an_idiom_holds_in_every_engine(name: str, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -64,7 +64,6 @@ def test_the_text_becomes_this_ir(module: ModuleType) -> None:
     check("\n\n".join(texts), f"frontend/{name_of(module)}.txt")
 
 
-@pytest.mark.sampled(6, "Both, both", "Constants, 2 nodes", "Helpers, 2 nodes")
 @pytest.mark.parametrize("model", models(), ids=lambda m: f"{m.protocol.__name__}, {m.name}")
 def test_the_ir_means_what_the_text_means(model: Model) -> None:
     fast = Interpreter(read(model.protocol, model), model)

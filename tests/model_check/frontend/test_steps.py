@@ -166,12 +166,6 @@ def model_with(body: str, folder: Path) -> Model:
     return model
 
 
-@pytest.mark.sampled(
-    8,
-    "for x in Server: self.group -= {x}",
-    "for x in Server: self.term[s] = t",
-    "x: int$x = 1$self.n = x",
-)
 @pytest.mark.parametrize("body", ACCEPTED)
 def test_an_accepted_step_means_what_python_means(body: str, folder: Path) -> None:
     model = model_with(body, folder)
@@ -185,7 +179,6 @@ def test_an_accepted_step_means_what_python_means(body: str, folder: Path) -> No
         work += [x for x in {target for _, target in steps} if len(work) < 60 and x not in work]
 
 
-@pytest.mark.sampled(21, "BP208 for x in Server: self.effect(x)")
 @pytest.mark.parametrize("line", REFUSED)
 def test_a_step_that_would_mean_something_else_is_refused(line: str, folder: Path) -> None:
     code, _, body = line.partition(" ")

@@ -5,7 +5,6 @@ from __future__ import annotations
 from itertools import combinations
 from pathlib import Path
 
-import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.backends.circuit.solver import SolverName
@@ -86,7 +85,6 @@ def suffices(
     )
 
 
-@pytest.mark.costly
 def test_what_is_left_is_proved_and_no_part_of_it_is() -> None:
     """Against all parts of the set, by brute force on the instance."""
     made = least(PADDED)

@@ -127,7 +127,6 @@ def usable(word: str) -> bool:
     return not keyword.iskeyword(word) and word not in taken
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("word", ["log", "exp", "Bool", "Int", "select", "goal", "str"])
 def test_a_word_of_the_solver_is_a_name_like_any_other(word: str, tmp_path: Path) -> None:
     solver = "z3" if cvc5_version() is None else "both"
@@ -262,7 +261,6 @@ PROOFS = [Proof(name="any size", protocol=Subject, of=Subject)]
 """
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("rename_classes", [False, True])
 @pytest.mark.parametrize(
     ("first", "second"), [("ch?0", "ch?1"), ("ch!7", "ch!8"), ("a|b", "a\\b"), ("a?", "a#3f")]

@@ -50,7 +50,6 @@ def proved(target: str, settings: ProverSettings = QUICK) -> ProofResult:
     return prove(found.proof, settings, cache=False)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "target", ["consensus", "commit.two_phase", "commit.transaction_commit", "paxos.flexible"]
 )
@@ -60,7 +59,6 @@ def test_a_shipped_proof_is_complete(target: str) -> None:
     assert all(r.status.holds for r in made.results.values())
 
 
-@pytest.mark.costly
 def test_raft_is_proved_for_every_size() -> None:
     """Figure 3 of the paper, with restarts, on a network that loses, repeats and reorders."""
     made = proved("raft.replication")
@@ -72,7 +70,6 @@ def test_raft_is_proved_for_every_size() -> None:
     assert not made.unused_lemmas
 
 
-@pytest.mark.costly
 def test_single_decree_paxos_is_proved_by_both_solvers() -> None:
     if cvc5_version() is None:
         pytest.skip("cvc5 is not installed")
@@ -281,7 +278,6 @@ def test_what_was_proved_is_known_until_its_text_changes(
     assert again.code is ExitCode.HOLDS
 
 
-@pytest.mark.sampled(1, "axioms")
 @pytest.mark.parametrize("order", ["axioms", "int"])
 def test_both_forms_of_an_order_prove_the_same(order: Literal["axioms", "int"]) -> None:
     (found,) = find_proofs("paxos.flexible")

@@ -267,7 +267,6 @@ def test_a_sort_is_bounded_by_way_of_constants_or_quorums(law: str, limits: dict
         assert compute_proof_scope(generate_obligations(proof)).limits == limits
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["raft.election", "paxos.single_decree"])
 def test_shipped_proofs_cover_every_network(name: str) -> None:
     text = CliRunner().invoke(main, ["prove", name, "--quiet"]).output

@@ -143,7 +143,6 @@ def test_a_scratch_memory_that_is_too_small_is_caught(monkeypatch: pytest.Monkey
     assert "generated from the search itself" in str(caught.value)
 
 
-@pytest.mark.costly
 def test_the_command_ends_with_exit_code_70(monkeypatch: pytest.MonkeyPatch) -> None:
     target = ["check", "commit.two_phase/5-resource-managers", "--checked"]
     result = CliRunner().invoke(main, target)

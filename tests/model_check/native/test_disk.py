@@ -53,7 +53,6 @@ def room_for_few(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(store, "WINDOW", 64)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("room_for_few")
 @pytest.mark.parametrize("threads", [1, 3])
 @pytest.mark.parametrize("model", [FIVE, PAXOS], ids=lambda m: m.name)
@@ -68,7 +67,6 @@ def test_the_figures_are_those_of_a_search_in_memory(
     assert figures(found) == figures(whole)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("room_for_few")
 @pytest.mark.parametrize("threads", [1, 2])
 def test_with_every_access_to_memory_checked(threads: int) -> None:
@@ -77,7 +75,6 @@ def test_with_every_access_to_memory_checked(threads: int) -> None:
     assert found.disk_bytes > 0
 
 
-@pytest.mark.costly
 def test_states_beyond_a_constraint(monkeypatch: pytest.MonkeyPatch) -> None:
     whole = shards_explored(CONSTRAINED.model, 1, code=CompiledProgram)
     monkeypatch.setattr(program_search, "SHARED_BUDGET", 2_000)
@@ -114,7 +111,6 @@ def test_shipped_models_agree_with_the_interpreter(
     agree(found.model, Limits(states=1_000), CompiledProgram)
 
 
-@pytest.mark.costly
 @pytest.mark.usefixtures("room_for_few")
 def test_a_counterexample_is_as_short(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(store, "MOST_HELD", 5)
@@ -135,7 +131,6 @@ def test_a_counterexample_is_as_short(monkeypatch: pytest.MonkeyPatch) -> None:
                 assert shortest(few) == shortest(whole)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("room_for_few")
 @pytest.mark.parametrize("threads", [1, 2])
 def test_limits_are_exact(threads: int) -> None:
@@ -173,7 +168,6 @@ def test_a_damaged_file_is_noticed(how: str, monkeypatch: pytest.MonkeyPatch) ->
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "False")
 @pytest.mark.usefixtures("room_for_few")
 @pytest.mark.parametrize("keeping", [False, True])
 def test_a_full_disk_ends_the_search(
@@ -207,7 +201,6 @@ def test_a_full_disk_ends_the_search(
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "0")
 @pytest.mark.usefixtures("room_for_few")
 @pytest.mark.parametrize("seed", range(3))
 def test_a_search_in_pieces_ends_as_one_in_one_piece(
@@ -262,7 +255,6 @@ def run(*arguments: str, file_bytes: int | None = None) -> tuple[int, str, int]:
     return made.returncode, made.stdout + made.stderr, kibibytes << 10
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(sys.platform != "linux", reason="memory is measured as Linux counts it")
 def test_the_limit_of_memory_is_kept(tmp_path: Path) -> None:
     """Within ten percent, as the system sees it. The limit is a little more than the start
@@ -279,7 +271,6 @@ def test_the_limit_of_memory_is_kept(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(sys.platform != "linux", reason="the limit of a file is one of this system")
 def test_files_that_may_not_grow(tmp_path: Path) -> None:
     """A quota of the system: exit code 20, and the checkpoint before it goes on without it."""

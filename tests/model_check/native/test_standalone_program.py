@@ -31,7 +31,6 @@ def ran(text: str, folder: Path) -> str:
     return run.stdout
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("model", "counts"),
     [
@@ -47,7 +46,6 @@ def test_it_gives_the_counts_of_the_engine(model: str, counts: str, tmp_path: Pa
     assert counts in ran(shown(model), tmp_path)
 
 
-@pytest.mark.costly
 def test_it_reads_beside_the_specification(tmp_path: Path) -> None:
     text = shown("paxos.single_decree")
     compile(text, "shown.py", "exec")

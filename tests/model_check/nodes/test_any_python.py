@@ -136,7 +136,6 @@ MISTAKES = [
 ]  # fmt: skip
 
 
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize(("text", "code", "said"), [*STATE, *SHARED, *OUTSIDE, *MISTAKES])
 def test_the_result_is_that_of_real_processes(run, text, code, said):
     real = time.time, random.random, open, os.stat, dict(vars(random.Random))
@@ -145,7 +144,6 @@ def test_the_result_is_that_of_real_processes(run, text, code, said):
     assert repr(real) == repr((time.time, random.random, open, os.stat, dict(vars(random.Random))))
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("text", "code", "said"), ORDERED)
 def test_the_order_of_a_set_is_seen_wherever_it_is_passed(run, text, code, said):
     result = run(text, "--no-grow", nodes=1)

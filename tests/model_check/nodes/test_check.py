@@ -89,7 +89,6 @@ def test_three_nodes_of_a_vote_are_searched_to_the_end(run):
     assert "reduced search" in result.output
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always_reduced")
 @pytest.mark.parametrize("fields", ["    backers:", UNTRANSLATED])
 def test_a_counterexample_of_the_reduced_search_is_shortened_and_reads_as_messages(run, fields):
@@ -103,7 +102,6 @@ def test_a_counterexample_of_the_reduced_search_is_shortened_and_reads_as_messag
         assert "def on_message(self, sender" in page.read()
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always_reduced")
 @pytest.mark.parametrize("fields", ["    backers:", UNTRANSLATED])
 def test_json_and_itf_have_the_counterexample(run, fields):
@@ -272,7 +270,6 @@ def test_the_order_of_a_dict_counts_where_a_handler_observes_it(run, first):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize(
     ("text", "said"),
     [
@@ -348,7 +345,6 @@ def test_bound_still_needs_the_translation(run):
     assert (result.exit_code, "BP105" in result.output) == (65, True)
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("small", [0, node_code.SMALL_STATES])
 @pytest.mark.parametrize(("restarts", "code"), [(0, 0), (1, 0), (2, 12)])
 def test_restarts_are_limited(run, monkeypatch, small, restarts, code):

@@ -67,7 +67,6 @@ def compare_entries(model, steps):
     return calls.used, wrong
 
 
-@pytest.mark.sampled(1, "nodes.paxos")
 @pytest.mark.parametrize(
     "base", ["nodes.paxos", "nodes.raft", "nodes.abd", "nodes.lease", "nodes.multi_paxos"]
 )

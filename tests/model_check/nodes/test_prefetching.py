@@ -128,7 +128,6 @@ def check(log, tmp_path):
     return run
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("rare", "code"),
     [("pass", 0), ("self.seen = {}", 12), ("1 / 0", 65), ("time.time()", 65), ("Peer.x = 1", 65)],

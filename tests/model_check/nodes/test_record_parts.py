@@ -139,7 +139,6 @@ def test_a_handler_cannot_tell_a_hollow_record_from_a_whole_one(body, tmp_path):
     assert "__eq__" not in vars(cls)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "target",
     ["impl.raft.real/snapshots-3-servers", "impl.paxos.real/multi-paxos-3-servers-2-ballots"],

@@ -89,7 +89,6 @@ def progress_model(cluster, name):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("cluster", "name", "holds"),
     [

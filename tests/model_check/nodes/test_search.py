@@ -40,7 +40,6 @@ def counts(system):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("is_translated", [True, False])
 def test_the_tables_have_the_states_of_the_cluster_model(is_translated, tmp_path, sample):
     compared = 0

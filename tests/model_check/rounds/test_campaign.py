@@ -27,7 +27,6 @@ BASES = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(1, "ShortPromise-one_holder-3")
 @pytest.mark.parametrize(
     ("bug", "name", "least_nodes"),
     [
@@ -55,7 +54,6 @@ def test_a_deep_bug_is_found_and_its_run_is_real(bug, name, least_nodes):
         assert play(simulator, script[:-1], thorough=True).failure is None
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("base", BASES)
 def test_a_base_raises_no_alarm(base):
     sampling = search_by_rounds(BASES[base], is_translated=True, effort=0.03)
@@ -76,7 +74,6 @@ def test_the_text_of_a_random_run_gives_the_same_steps(base):
     assert steps > 100
 
 
-@pytest.mark.costly
 def test_a_seed_gives_the_same_search_in_any_process():
     code = (
         "from ballotproof.model_check.rounds.campaign import search_by_rounds as s;"

@@ -3,7 +3,6 @@
 from functools import partial
 from types import SimpleNamespace
 
-import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
@@ -14,7 +13,6 @@ from ballotproof.model_check.sweep import rounds_on_ray
 from ..runs.test_node_growth import TEXT
 
 
-@pytest.mark.costly
 def test_workers_find_the_same_run(tmp_path, monkeypatch):
     ray = SimpleNamespace(remote=lambda f: SimpleNamespace(remote=f), get=bytes, cancel=bytes)
     monkeypatch.setattr(rounds_on_ray, "connect_to_ray", lambda _: ray)

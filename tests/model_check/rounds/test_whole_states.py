@@ -126,7 +126,6 @@ def test_the_verdict_says_what_the_faults_are():
     assert "by rolling back but in no other Byzantine way" in str(verdict.evidence.bounds)
 
 
-@pytest.mark.costly
 def test_a_proof_covers_the_same_faults():
     class Steady(LostDisk):
         one_leader = None
@@ -160,7 +159,6 @@ class Restored(raft.Raft):
 class RestoredRaft(raft.RaftCluster, Cluster[Restored]): ...
 
 
-@pytest.mark.costly
 def test_raft_does_not_survive_a_restored_backup():
     model = replace(raft.MODELS[1], protocol=RestoredRaft)
     run = search_by_rounds(model, is_translated=True, effort=0.1).failure

@@ -64,7 +64,6 @@ def run_ci() -> str:
     return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("file", "old", "new", "expected"),
     [

@@ -1,6 +1,5 @@
 """A file without MODELS gets instances that fit a budget, so its check always ends."""
 
-import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
@@ -48,13 +47,11 @@ def check(tmp_path, name, text, *flags):
     return result.exit_code, " ".join(result.output.split())
 
 
-@pytest.mark.costly
 def test_a_protocol_from_scratch_gets_sizes_and_bounds(tmp_path):
     code, out = check(tmp_path, "bounded", COUNTING + BOUND)
     assert (code, "holds for Id=3; max_count=2" in out) == (0, True), out
 
 
-@pytest.mark.costly
 def test_its_bug_can_be_replayed(tmp_path):
     code, out = check(tmp_path, "wrong", COUNTING.replace(">= 0", "< 5") + BOUND)
     words = out.partition("to replay: ballotproof ")[2].split()
@@ -62,7 +59,6 @@ def test_its_bug_can_be_replayed(tmp_path):
     assert (code, replayed.exit_code) == (12, 12), out
 
 
-@pytest.mark.costly
 def test_without_a_bound_it_ends_without_a_verdict(tmp_path, monkeypatch):
     monkeypatch.setattr(chosen_models, "FIRST_WORK", 100_000)
     monkeypatch.setattr(chosen_models, "FURTHER_WORK", 100_000)
@@ -70,7 +66,6 @@ def test_without_a_bound_it_ends_without_a_verdict(tmp_path, monkeypatch):
     assert (code, "no instance that `check` chose fits" in out) == (20, True), out
 
 
-@pytest.mark.costly
 def test_a_smaller_instance_replaces_an_inherited_one_and_the_report_says_so(tmp_path, monkeypatch):
     monkeypatch.setattr(chosen_models, "FIRST_WORK", 1)
     code, out = check(tmp_path, "variant", VARIANT)
@@ -79,7 +74,6 @@ def test_a_smaller_instance_replaces_an_inherited_one_and_the_report_says_so(tmp
     assert "with max_term=1" not in check(tmp_path, "asked", VARIANT, "--no-grow")[1]
 
 
-@pytest.mark.costly
 def test_the_report_does_not_depend_on_the_number_of_processes(tmp_path):
     text = VARIANT.replace("PROGRESS = False", "")
     one, two = (check(tmp_path, "jobs", text, "--quiet", "--jobs", x) for x in "12")

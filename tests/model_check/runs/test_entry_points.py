@@ -98,7 +98,6 @@ def ask_command_line(arguments):
     ]
 
 
-@pytest.mark.sampled(2, "lenient-unsafe", "lenient-vacuous_premise")
 @pytest.mark.parametrize("name", CASES)
 def test_every_entry_point_gives_the_same_answer(project, name, monkeypatch):
     folder, strict, of_pytest = project

@@ -33,7 +33,6 @@ def lemmas_in_new_process(file, hash_seed):
     return [ast.unparse(x) for x in ast.walk(tree) if isinstance(x, ast.Return)]
 
 
-@pytest.mark.costly
 def test_the_lemmas_depend_on_neither_names_nor_hashes(tmp_path):
     """The new names are words of the generated source, and have its fields as prefixes."""
     names = {"holds": "any_in", "offers": "any_in_all", "taken": "len_or"}
@@ -61,7 +60,6 @@ def test_a_bug_among_pairs_is_refuted(tmp_path):
     assert prove(tmp_path / "same_counter.py").exit_code == 12
 
 
-@pytest.mark.costly
 # ---------------------------------------------------------------------------------- node code
 def test_lemmas_name_the_roles_between_which_a_message_travels():
     run = prove(CASES / "two_roles.py", "--details")
@@ -85,14 +83,12 @@ def copy_of_lease(folder, promise_ms):
     return folder / "my_lease.py"
 
 
-@pytest.mark.costly
 def test_the_time_left_on_two_clocks_is_compared_with_the_real_drift(tmp_path):
     run = prove(copy_of_lease(tmp_path, 1100), "--details")
     assert run.exit_code == 0, run.output
     assert "110 * (" in run.output
 
 
-@pytest.mark.costly
 def test_a_counterexample_to_induction_says_what_stands_for_each_duration(tmp_path, monkeypatch):
     monkeypatch.setattr(LemmaSearch, "_open_tier", lambda _: False)
     monkeypatch.setattr(inference.Inference, "other_searches", lambda *_: iter(()))
@@ -102,7 +98,6 @@ def test_a_counterexample_to_induction_says_what_stands_for_each_duration(tmp_pa
     assert "2 for 1000 ms, 3 for 1200 ms`" in prove(copy_of_lease(tmp_path, 1200)).output
 
 
-@pytest.mark.costly
 def test_a_promise_that_only_the_drift_makes_too_short_is_refuted(tmp_path):
     """An instance has only the order of the durations, which is right."""
     assert prove(copy_of_lease(tmp_path, 1040)).exit_code == 12
@@ -233,7 +228,6 @@ def stop(*_):
     raise TimeoutError
 
 
-@pytest.mark.costly
 def test_an_open_variant_names_the_broken_lemma_and_prints_its_override(tmp_path, monkeypatch):
     (tmp_path / "anticipates.py").write_text(RETRACTS)
     with monkeypatch.context() as patch:
@@ -264,7 +258,6 @@ def test_the_report_leads_from_the_property_to_the_open_lemma(monkeypatch):
     assert "one_per_epoch rests on " in prove(CASES / "epochs.py", "--no-cache").output
 
 
-@pytest.mark.costly
 def test_more_time_is_not_advised_once_the_languages_are_exhausted(monkeypatch):
     monkeypatch.setattr(LemmaSearch, "_find_lemma", lambda *x: (x[3] + 1, None))
     monkeypatch.setattr(Refuter, "LAST_TURNS", 0)

@@ -59,9 +59,6 @@ def answer_of(run: Result) -> Any:
     return proof
 
 
-@pytest.mark.sampled(
-    4, "constant_map.py", "counted_majority.py", "partial_property.py", "permissions.py"
-)
 @pytest.mark.parametrize(
     "name",
     [
@@ -82,7 +79,6 @@ def test_is_proved_validated_and_certified(name: str, tmp_path: Path) -> None:
     assert answer_of(run)["certificate"]["verified"]
 
 
-@pytest.mark.costly
 def test_the_written_proof_is_minimal_and_needs_no_search(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -100,7 +96,6 @@ def test_the_written_proof_is_minimal_and_needs_no_search(
     assert "exists; add --force" in again.output
 
 
-@pytest.mark.costly
 def test_an_outdated_proof_names_the_command_that_renews_it(tmp_path: Path) -> None:
     def run(line: str) -> tuple[int, str]:
         words = [sys.executable, "-m", *line.split(), "--jobs=1"]
@@ -124,7 +119,6 @@ def test_an_outdated_proof_names_the_command_that_renews_it(tmp_path: Path) -> N
         assert (code, "exists; delete it" in said) == (64, True)
 
 
-@pytest.mark.costly
 def test_a_history_variable_is_added_written_and_checked(tmp_path, monkeypatch):
     search_and_prove = inference.Inference.search_and_prove
 
@@ -154,7 +148,6 @@ def test_a_second_run_continues_from_the_lemmas_of_the_first(tmp_path, monkeypat
     assert answer_of(run)["inference"]["counterexamples"] == 1 < first["counterexamples"]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "target",
     [
@@ -226,7 +219,6 @@ def test_what_holds_only_within_the_bounds_is_not_proved(tmp_path: Path) -> None
     assert "step/odd_at_one_hundred_and_one" in run.output
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("error", "code"), [(TimeoutError, 14), (KeyboardInterrupt, 130)])
 def test_a_stopped_search_shows_its_lemmas_and_a_counterexample_to_induction(
     error: type[BaseException], code: int, monkeypatch: pytest.MonkeyPatch
@@ -292,7 +284,6 @@ except KeyboardInterrupt:
 """
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(sys.platform == "win32", reason="sends a POSIX signal")
 @pytest.mark.parametrize("solver", sorted({"z3", fastest_installed_sat_solver().value}))
 def test_ctrl_c_inside_a_solver_is_an_interruption(solver: str) -> None:
@@ -358,8 +349,7 @@ def test_a_lemma_that_an_edit_makes_false_is_replaced(tmp_path: Path) -> None:
     assert "leaves out the lemmas that a reachable state violates" in run.output
 
 
-@pytest.mark.sampled(1)
-@pytest.mark.nightly_cases("fresh_raft-base2-RaftProof")
+@pytest.mark.nightly("fresh_raft-base2-RaftProof")
 @pytest.mark.parametrize(
     ("name", "base", "inherited"),
     [
@@ -415,7 +405,6 @@ def test_options_that_do_not_fit_are_refused(arguments: list[str], advice: str) 
     assert advice in run.output
 
 
-@pytest.mark.costly
 # -------------------------------------------------------------------------------------- variants
 def test_a_variant_keeps_the_lemmas_of_its_base() -> None:
     run = prove(f"{VARIANTS}::StepsDown", "--json")
@@ -605,7 +594,6 @@ def test_written_proofs_pass_strict_type_checking(tmp_path: Path) -> None:
     assert run.returncode == 0, run.stdout
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("steps", "code"), [("Win(v)", 0), ("Win2(v)", 0), ("Win(v) \\/ Win2(v)", 14)]
 )

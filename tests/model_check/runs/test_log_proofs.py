@@ -48,7 +48,6 @@ def few_runs(monkeypatch):
     monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("name", "lemma"),
     [
@@ -78,7 +77,6 @@ def test_a_protocol_without_a_log_is_not_even_sampled(monkeypatch):
     assert guess_history(start_of("examples.election")) is None
 
 
-@pytest.mark.costly
 def test_a_wrong_declaration_is_refuted_by_a_run(few_runs, tmp_path):
     wrong = "    def commit_of(self, s: Replica) -> int:\n        return len(self.nodes[s].log)\n\n"
     made = attempt(copy("viewstamped", tmp_path, "    @invariant", wrong + "    @invariant"))
@@ -148,7 +146,6 @@ def test_a_new_message_that_commits_puts_the_theorem_before_the_base(name, is_fi
     assert has_new_message_for_log(cluster, RaftCluster) == is_first
 
 
-@pytest.mark.costly
 def test_an_interrupted_attempt_shows_the_guess_and_its_stage(few_runs, monkeypatch, tmp_path):
     def interrupt(*_):
         raise KeyboardInterrupt
@@ -195,7 +192,6 @@ def test_the_last_proof_serves_a_safe_edit_and_never_an_unsafe_one(monkeypatch, 
         prove_edit("    @invariant", hidden + "    @invariant")
 
 
-@pytest.mark.costly
 def test_a_constant_without_an_assumption_is_named(tmp_path):
     def describe(*edit):
         start = start_of(copy("raft_batches", tmp_path, *edit))
@@ -211,7 +207,6 @@ MODELS ="""
     assert describe("MODELS =", assumption) == ""
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("name", "old", "new", "obligation"),
     [
@@ -238,7 +233,6 @@ def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
     assert [x.status.holds for x in verdicts] == [True, False]
 
 
-@pytest.mark.costly
 def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monkeypatch, tmp_path):
     monkeypatch.setattr(Refuter, "FIRST_TURNS", 0)
     monkeypatch.setattr(given_lemmas, "find_non_vacuity_witnesses", None)
@@ -249,7 +243,6 @@ def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monk
     assert "instance `small`" in run.stdout
 
 
-@pytest.mark.costly
 def test_a_large_protocol_without_a_log_is_told_so_before_general_inference(monkeypatch, tmp_path):
     def interrupt(_):
         raise KeyboardInterrupt
@@ -261,7 +254,6 @@ def test_a_large_protocol_without_a_log_is_told_so_before_general_inference(monk
         assert "The protocol is read, but it needs another argument" in " ".join(said.split())
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("edit", "code"), [("", 0), ("seen: frozenset[Id]", 12)], ids=["durable", "forgetful"]
 )
@@ -322,7 +314,7 @@ OTHERS = [
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases(*OTHERS)
+@pytest.mark.nightly(*OTHERS)
 @pytest.mark.parametrize("name", ["paxos_complex", *OTHERS])
 def test_a_proof_is_inferred_saved_and_certified(name, tmp_path):
     saved = tmp_path / f"{name}_saved.py"

@@ -61,20 +61,17 @@ def sample(model, work=30_000):
     return campaign
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("base", [raft, raft_members_snapshots, paxos, multi_paxos])
 def test_a_base_has_no_near_miss(base):
     assert sample(base.MODELS[1]).near_miss is None
 
 
-@pytest.mark.costly
 def test_plain_python_confirms_a_near_miss():
     run = sample(replace(raft.MODELS[1], protocol=HastyCluster)).near_miss
     confirmed = confirm(add_intermediate_properties(run.model), Reading(True), run.script)
     assert confirmed.violation.name == run.violated == "committed_entry_stays_on_quorum"
 
 
-@pytest.mark.costly
 def test_a_property_that_cannot_be_evaluated_is_no_error_of_the_variant():
     assert sample(replace(raft.MODELS[1], protocol=FragileCluster)).near_miss is None
 
@@ -83,7 +80,6 @@ def test_a_variant_keeps_its_own_names():
     assert add_intermediate_properties(replace(raft.MODELS[1], protocol=ClashingCluster)) is None
 
 
-@pytest.mark.costly
 def test_a_complete_search_leads_to_the_late_snapshot():
     model = find_models(str(LATE_SNAPSHOT))[1].model
     campaign = Campaign([model], is_translated=True, watches=True)
@@ -91,7 +87,6 @@ def test_a_complete_search_leads_to_the_late_snapshot():
     assert campaign.confirm_failure().failure.violation.name == "state_machine_safety"
 
 
-@pytest.mark.costly
 def test_a_pass_answers_early_and_mentions_its_near_miss(tmp_path, monkeypatch):
     monkeypatch.setattr(plans, "FIRST_ANSWER", 0.2)
     (file := tmp_path / "one_term.py").write_text(HEADER + inspect.getsource(Hasty), "utf-8")

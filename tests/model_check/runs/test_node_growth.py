@@ -90,7 +90,6 @@ FIRST_VOTER = [
 IN_A_SET = ("max(self.weights,", "max(self.votes,")
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("option", ["", "--no-grow"])
 def test_a_tie_in_a_dict_is_checked_as_plain_python(run, option):
     code, out = run(f"check FILE {option}", SAFE, ("Id: 3", "Id: 2"), *FIRST_VOTER)
@@ -99,7 +98,6 @@ def test_a_tie_in_a_dict_is_checked_as_plain_python(run, option):
     assert ("the handlers ran in Python" in out) == (not option)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("option", ["", "--no-grow"])
 def test_a_tie_in_a_set_is_an_error(run, option):
     code, out = run(f"check FILE {option}", SAFE, ("Id: 3", "Id: 2"), *FIRST_VOTER, IN_A_SET)
@@ -107,7 +105,6 @@ def test_a_tie_in_a_set_is_an_error(run, option):
     assert "error[BP522]" in out
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("option", ["", "--no-grow"])
 @pytest.mark.parametrize(
     ("read", "code", "said"),
@@ -124,7 +121,6 @@ def test_a_negative_index_has_its_meaning_in_python(run, option, read, code, sai
     assert (exit_code, said in out, "plain Python" in out) == (code, True, code == 0), out
 
 
-@pytest.mark.sampled(1, "plain")
 @pytest.mark.parametrize(
     "edits",
     [
@@ -147,7 +143,6 @@ def test_a_violation_says_that_it_is_outside_and_its_command_replays_it(run, edi
     assert re.findall(r".* -> .*", replayed) == re.findall(r".* -> .*", out)
 
 
-@pytest.mark.costly
 def test_the_run_of_a_repaired_bug_is_no_pass(run):
     script = printed_command(run("check FILE")[1]).split()[-1]
     code, out = run(f"check FILE --size Id=4 --run {script}", SAFE)
@@ -162,7 +157,6 @@ def test_an_option_keeps_to_one_instance(run, option):
     assert "sampled" not in out
 
 
-@pytest.mark.costly
 def test_a_pass_says_what_it_covers(run):
     code, out = run("check FILE --effort 0.12", SAFE)
     assert code == 0
@@ -170,7 +164,6 @@ def test_a_pass_says_what_it_covers(run):
     assert re.search(r"sampled: [\d,]+ runs of up to \d+ steps on 3 to 7 nodes \(seed 0\)", out)
 
 
-@pytest.mark.costly
 def test_growth_keeps_assumptions(run):
     three = "@assumption\n    def three(self) -> bool:\n        return len(Id) == 3"
     code, out = run("check FILE", ("# cluster", three))
@@ -180,7 +173,6 @@ def test_growth_keeps_assumptions(run):
     assert (code, "it has Id=4, more than few allows" in out) == (12, True)
 
 
-@pytest.mark.costly
 def test_a_constant_that_may_count_nodes_keeps_their_number(run):
     edits = ("# cluster", "quorum = Const[int]()"), (">= 2", ">= self.quorum")
     code, out = run("check FILE", *edits, ("3})", "3}, constants={'quorum': 2})"))
@@ -188,7 +180,6 @@ def test_a_constant_that_may_count_nodes_keeps_their_number(run):
     assert "state in an @assumption which sizes quorum fits" in out
 
 
-@pytest.mark.costly
 def test_an_error_and_a_step_invariant_are_found(run):
     code, out = run("check FILE", SAFE, ("# counted", "assert len(self.votes) < 4"))
     assert (code, "it has Id=4" in out) == (65, True)
@@ -207,7 +198,6 @@ def test_an_error_and_a_step_invariant_are_found(run):
     assert (code, "slow is false of step 10" in out) == (12, True)
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("ranges", ["", "--size Id=4..5", "--size Id=4..5 --restarts 0"])
 def test_a_sweep_searches_by_rounds(run, ranges):
     code, out = run(f"sweep FILE --strategy random {ranges}")
@@ -215,7 +205,6 @@ def test_a_sweep_searches_by_rounds(run, ranges):
     assert run(printed_command(out))[0] == 12
 
 
-@pytest.mark.costly
 def test_ci_grows_too(run):
     code, out = run("ci FILE")
     assert (code, "it has Id=4" in out) == (12, True)
@@ -227,7 +216,6 @@ def test_a_wrong_option_is_refused(run, option):
     assert (code, option.split()[0] in out) == (64, True)
 
 
-@pytest.mark.costly
 def test_a_written_proof_that_fails_ends_with_a_run(run, monkeypatch):
     monkeypatch.setenv("BALLOTPROOF_EFFORT", "1")
     proof = "PROOFS = [Proof(name='p', protocol=Election, of=Election)]\nMODELS ="
@@ -235,7 +223,6 @@ def test_a_written_proof_that_fails_ends_with_a_run(run, monkeypatch):
     assert (code, "small with Id=4" in out, "round 2" in out) == (12, True, True), out
 
 
-@pytest.mark.costly
 def test_a_pass_says_if_nothing_was_sampled(run):
     small = "Id: 3", "Id: 2"
     field = "ghost: bool\n    def init(self, x: bool) -> None: super().init(); self.ghost = x"
@@ -266,7 +253,6 @@ def test_a_run_is_not_said_to_be_within_a_constraint_that_it_exceeds(run):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("edits", [[SAFE], []], ids=["safe", "unsafe"])
 def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monkeypatch, edits):
     """Sampling would find the violation first, so it is left out."""

@@ -25,7 +25,6 @@ SECOND_MODEL = 'MODELS = [*MODELS, Model(name="n", protocol=P, sizes={Id: 3})]\n
 written_or_inferred = pytest.mark.parametrize("end", ["# nothing", "PROOFS"])
 
 
-@pytest.mark.sampled(1)
 @written_or_inferred
 def test_prove_selects_a_property(write, end):
     write(with_invariant("not self.noise").partition(end)[0])
@@ -153,7 +152,6 @@ def test_a_bounded_proof_warns_of_a_tautology(write):
     assert [run(f"prove --bounded elect.py {x}").exit_code for x in ("", "--strict")] == [0, 15]
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     "command", ["prove", "prove --bounded", "ci", "survey", "compare elect.py"]
 )

@@ -48,14 +48,12 @@ class Sleepy(nodes.Raft):
 class SleepyCluster(nodes.RaftCluster, Cluster[Sleepy]): ...
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("module", "variant"), [(replication, OneByOne), (nodes, SleepyCluster)])
 def test_the_first_progress_model_of_raft_finds_a_stall(module, variant):
     model = next(progress_models_of([replace(module.MODELS[0], protocol=variant)]))
     assert check(model).property == "commits_new_command"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("more", "options", "code"), [("", [], 13), ("PROGRESS = False", [], 0), ("", ["--no-grow"], 0)]
 )

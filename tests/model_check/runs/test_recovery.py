@@ -31,7 +31,6 @@ MODELS = [replace(m := raft.MODELS[1], protocol=Group, sizes={{**m.sizes, Observ
 """
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("condition", "stalls"), [("True", False), ("m.success", True)])
 def test_the_goal_of_a_base_is_tested_beside_a_further_role(tmp_path, condition, stalls):
     file = tmp_path / f"observed_{stalls}.py"

@@ -62,7 +62,6 @@ def stages_in_json(*words):
     return {x["name"]: (x["status"], x["reason"]) for x in models[0]["stages"]}
 
 
-@pytest.mark.sampled(3, "half_own_requests-15-were not sampled", "own_variant-12-Id=8")
 @pytest.mark.parametrize(
     ("name", "code", "said"),
     [

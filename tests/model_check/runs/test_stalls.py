@@ -66,7 +66,6 @@ class Leaping(raft.Raft):
 class LeapingCluster(raft.RaftCluster, Cluster[Leaping]): ...
 
 
-@pytest.mark.costly
 def test_a_stable_leader_may_append_a_held_command_but_needs_no_new_one():
     buffered = find_models(str(DATA / "stages/buffered_command.py"))[0].model
     assert isinstance(check(progress_model(buffered, "a stable leader")), Holds)
@@ -74,7 +73,6 @@ def test_a_stable_leader_may_append_a_held_command_but_needs_no_new_one():
     assert check(progress_model(forgetful, "a stable leader")).property == "leader_finishes"
 
 
-@pytest.mark.costly
 def test_a_recovery_may_need_far_more_room_than_the_bound(monkeypatch):
     model = progress_model(replace(raft.MODELS[0], protocol=LeapingCluster), "a server catches up")
     monkeypatch.setattr(dead_ends, "STATES_BEYOND", 10)
@@ -83,14 +81,12 @@ def test_a_recovery_may_need_far_more_room_than_the_bound(monkeypatch):
     assert check(model).property == "commits_new_command"
 
 
-@pytest.mark.costly
 def test_running_out_of_servers_to_remove_is_only_a_warning():
     outcome, turn = run_stage(progress, "stages/removed_for_good.py")
     assert isinstance(outcome, Open)
     assert ["runs out of voters" in x.message for x in turn.warnings] == [True]
 
 
-@pytest.mark.costly
 def test_a_dead_end_names_the_stuck_node_and_the_step():
     outcome, _ = run_stage(progress, "base_bugs/removed_leader_bug.py")
     assert isinstance(outcome, Refuted)
@@ -98,7 +94,6 @@ def test_a_dead_end_names_the_stuck_node_and_the_step():
     assert "step 10 is the cause" in report_of(outcome)
 
 
-@pytest.mark.costly
 def test_a_stall_on_a_clock_names_the_condition_and_the_step_that_made_it_true():
     outcome, _ = run_stage(recovery, "stages/stuck_transfer.py", effort=1)
     assert "`if self.is_transferring or self.is_stuck:`" in report_of(outcome)
@@ -119,7 +114,6 @@ class Group(raft.RaftCluster, Cluster[Server]):
 """
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("condition", "expected"),
     [
@@ -134,7 +128,6 @@ def test_a_require_is_a_rule_unless_it_may_be_a_bound(tmp_path, condition, expec
     assert type(run_stage(recovery, file, effort=0.3)[0]) is expected
 
 
-@pytest.mark.costly
 def test_the_clock_confirms_a_stall_that_the_kernel_suspects():
     found = find_models(str(DATA / "published_bugs/prevote_lower_term_bug.py"))
     subject = Subject(found, Options())
@@ -144,6 +137,5 @@ def test_the_clock_confirms_a_stall_that_the_kernel_suspects():
     assert find_stall(model, goal, raft.Submit, 1, 0, id, suspects=suspects).past
 
 
-@pytest.mark.costly
 def test_the_kernel_suspects_no_state_of_raft():
     assert list_suspects(choose_instance(raft.MODELS[1]), 500, 0, is_one_decision=False) == []

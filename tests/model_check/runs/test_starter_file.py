@@ -5,8 +5,6 @@ import shutil
 from pathlib import Path
 from types import SimpleNamespace
 
-import pytest
-
 from ballotproof.model_check.discovery.discover import find_models, find_proofs
 from ballotproof.model_check.induction.inference.proof_source import ProofSource
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
@@ -29,7 +27,6 @@ class Mine(Raft):
 """
 
 
-@pytest.mark.costly
 def test_an_interrupted_search_says_why_and_writes_a_draft(tmp_path, monkeypatch):
     def interrupt(subject, _):
         assert "@lemma" in (tmp_path / "draft.py").read_text("utf-8")  # in case of a kill
@@ -46,7 +43,6 @@ def test_an_interrupted_search_says_why_and_writes_a_draft(tmp_path, monkeypatch
     assert (code, "visibility  not inductive" in said) == (14, True), said
 
 
-@pytest.mark.costly
 def test_the_draft_for_a_variant_has_the_lemmas_and_hints_of_its_base(tmp_path):
     (tmp_path / "marked_raft.py").write_text(VARIANT, "utf-8")
     models = [x.model for x in find_models(str(tmp_path / "marked_raft.py"))]
@@ -70,7 +66,6 @@ def test_the_draft_has_only_a_few_inferred_lemmas_that_rest_on_no_open_one():
     assert [x.name for x in chosen] == ["bound", "a", "d", *(f"x{i}" for i in range(7))]
 
 
-@pytest.mark.costly
 def test_a_copy_of_the_lemmas_of_a_base_has_its_citations():
     """A random choice gives the actions another parameter, so the lemmas cannot be inherited."""
     models = [x.model for x in find_models(str(DATA / "as_python/pig_paxos.py"))]
@@ -79,7 +74,6 @@ def test_a_copy_of_the_lemmas_of_a_base_has_its_citations():
     assert re.search(r'follows_from=\["learned_chosen", .*\n    def learned_unique', text)
 
 
-@pytest.mark.costly
 def test_a_long_search_for_a_variant_says_how_to_start_a_file(tmp_path, monkeypatch):
     def interrupt(subject, _):
         subject.status.report("sampling")

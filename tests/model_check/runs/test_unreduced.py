@@ -10,8 +10,6 @@ from tests.compatibility.samples import DATA, run
 
 from ..native.fake_ray import FakeRay
 
-pytestmark = pytest.mark.costly
-
 
 @pytest.fixture(autouse=True)
 def _beside_the_starter(monkeypatch):

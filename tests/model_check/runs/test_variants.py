@@ -142,7 +142,6 @@ def test_an_instance_that_does_not_fit_the_first_class_is_made_of_another():
     assert [x.model.protocol.__name__ for x in instances] == ["LooseRationed"] * 4
 
 
-@pytest.mark.costly
 def test_a_new_paxos_fails_on_a_bug_that_needs_a_third_ballot(folder):
     """A state that the file's model never reaches does not hide the bug."""
     run("new lowest --base paxos --change follows")
@@ -157,7 +156,6 @@ def test_a_new_paxos_fails_on_a_bug_that_needs_a_third_ballot(folder):
     assert (checked.exit_code, checked.stdout[:18]) == (12, "agreement violated"), checked.output
 
 
-@pytest.mark.sampled(9)
 @pytest.mark.parametrize("base", modules_with_instances())
 def test_every_inherited_instance_fits_its_base(base):
     models = find_models(base)

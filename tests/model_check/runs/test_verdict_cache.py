@@ -35,7 +35,6 @@ def project(warmed):
     return Project(warmed[0])
 
 
-@pytest.mark.sampled(1, "a file that only the search reads")
 @pytest.mark.parametrize("edit", [x for x in EDITS if x != "a docstring"])
 def test_an_edit_of_any_input_fails_the_next_run(project, edit):
     assert project.run_ci()[0][0] == 0

@@ -40,7 +40,6 @@ def test_they_start_from_what_there_is() -> None:
         assert list(pool.map(len, ["a", "", "abc"])) == [1, 0, 3]
 
 
-@pytest.mark.costly
 def test_they_end_with_a_process_that_is_killed() -> None:
     """Once they went on, or waited for ever."""
     asking = subprocess.Popen([sys.executable, "-c", ASKS], stdout=subprocess.PIPE, text=True)

@@ -44,7 +44,6 @@ def answer(folder, text, engine=Engine.INTERPRET):
     return our_answer(put(folder, text, configuration), engine)
 
 
-@pytest.mark.sampled(16, "Claim == [][Ap(UNCHANGED, x)]_x-Engine.INTERPRET")
 @pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
 @pytest.mark.parametrize(
     "text",

@@ -78,7 +78,6 @@ def test_long_run_needs_what_nobody_promised(tmp_path: Path) -> None:
     assert trace.loop == 0
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(which("java") is None, reason="TLC needs Java")
 @pytest.mark.parametrize("module", ["Expressions", "Ferry"])
 def test_tlc_agrees(module: str, tmp_path: Path) -> None:

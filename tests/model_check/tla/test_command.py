@@ -54,7 +54,6 @@ def test_mistakes(arguments: list[str], code: int, says: str) -> None:
     assert says in found.output
 
 
-@pytest.mark.costly
 def test_a_counterexample_is_a_module_that_replays_it(tmp_path: Path) -> None:
     for file in ("Ferry.tla", "Ferry.cfg", "Crossed.tla"):
         (tmp_path / file).write_text((MODULES / file).read_text())

@@ -4,8 +4,6 @@ import json
 import lzma
 from collections import Counter
 
-import pytest
-
 from ballotproof.model_check.discovery.system_loading import Engine
 from benchmarks.oracles.tlc_oracle import Answer, agrees, our_answer
 
@@ -32,7 +30,6 @@ def compare_with_recorded(seeds, engine, folder):
     return verdicts
 
 
-@pytest.mark.costly
 def test_the_evaluator_answers_as_tlc(tmp_path):
     verdicts = compare_with_recorded(ANSWERS, Engine.INTERPRET, tmp_path)
     assert verdicts["unsupported"] == 0
@@ -72,7 +69,6 @@ def test_native_code_binds_names_as_tlc(tmp_path):
     assert compare_family(seeds[:5], Engine.NATIVE, tmp_path)["refused"] == 0
 
 
-@pytest.mark.costly
 def test_module_structures_mean_what_they_do_in_tlc(tmp_path):
     assert compare_family(range(60), Engine.INTERPRET, tmp_path, "structure")["refused"] == 4
 

@@ -86,7 +86,6 @@ def module_with(folder, action="FALSE", formula="TRUE", last=3, kind="INVARIANT"
     return put(folder, text.replace("LAST", str(last)), given)
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize(
     ("action", "formula"), [("FALSE", x) for x in FORMULAS] + [(x, "TRUE") for x in ACTIONS]
 )

@@ -102,7 +102,6 @@ def check_with(folder, engine, formula="TRUE", action="FALSE"):
         return checked(path, engine)
 
 
-@pytest.mark.sampled(16)
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 @pytest.mark.parametrize(
     ("formula", "action"),
@@ -113,7 +112,6 @@ def test_an_error_of_tlc_is_found(formula, action, engine, tmp_path):
         check_with(tmp_path, engine, formula, action)
 
 
-@pytest.mark.sampled(9)
 @pytest.mark.parametrize(
     ("formula", "action"),
     [(x, "FALSE") for x in TRUE_FORMULAS] + [("TRUE", x) for x in TRUE_ACTIONS],

@@ -131,7 +131,6 @@ def test_every_implemented_operator_is_exported_by_its_module():
         assert operators.keys() <= exports_of_built_in_module(module).symbols.keys(), module
 
 
-@pytest.mark.sampled(24, "AntiFunction(<<n, n>>)", "Cardinality(SUBSET {Seq({}), {<<>>}})")
 @pytest.mark.parametrize("expression", ERRORS)
 def test_errors(expression, tmp_path):
     path = written(Case("", HEAD + f"Inv == Len(<<{expression}>>) = 1", INV), tmp_path)

@@ -72,7 +72,6 @@ def run(seed: int, folder: Path) -> None:
                 run_on_large_stack(lambda: import_as_text(load(path)))
 
 
-@pytest.mark.sampled(23)
 @pytest.mark.parametrize("seed", [*range(SEEDS), *FOUND])
 def test_no_mistake_ends_in_a_traceback(seed: int, tmp_path: Path) -> None:
     run(seed, tmp_path)

@@ -36,7 +36,6 @@ def imported(folder, step, constants):
     return run_on_large_stack(lambda: import_as_text(load(path)))
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("step", "constants", "covers"), [
     (IDLE, NODES + "Other = {}", "every size"),
     (IDLE, 'Node = {"s1", "s2", "s3"} Other = {}', "the 3 of Node"),

@@ -27,7 +27,6 @@ Inv == Print(n, n < 3)"""
     assert (code, lines) == (12, expected)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("engine", "states"), [("native", 1000), ("interpret", 1501)])
 def test_a_long_search_prints_for_its_first_states(engine, states, tmp_path):
     code, lines, _ = checked(LONG + "Inv == PrintT(n)", tmp_path, "--engine", engine)

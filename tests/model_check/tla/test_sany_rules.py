@@ -69,7 +69,6 @@ def model_of(case, *, is_valid):
     return files({"It": ROOT + text, **MODULES}, PLAIN + entries)
 
 
-@pytest.mark.sampled(26)
 @pytest.mark.parametrize("case", CASES)
 def test_only_the_valid_text_is_accepted(case, tmp_path):
     assert our_answer(write_model(model_of(case, is_valid=True), tmp_path)).verdict == "holds"

@@ -92,7 +92,6 @@ def answer(model, engine):
     return violations_of(verdict)[0].name if word == "violated" else word
 
 
-@pytest.mark.sampled(29)
 @ENGINES
 @pytest.mark.parametrize("case", [*SAME, *DIFFERENT], ids=lambda case: " ".join(case[:2]))
 def test_the_answer(case, engine, tmp_path):

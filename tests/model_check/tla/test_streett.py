@@ -46,7 +46,6 @@ def draw_module(seed):
 MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.slow) for seed in range(40, 130)]
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", [*range(30, 40), *MORE_SEEDS])
 def test_both_engines_find_the_same_properties_violated(seed, tmp_path, monkeypatch):
     monkeypatch.setattr(tla_vacuity, "SIZES", ())  # its search for a fair behaviour would count

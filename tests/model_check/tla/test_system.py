@@ -162,7 +162,6 @@ def summary_of(path, **options):
     )
 
 
-@pytest.mark.sampled(6, "13")
 @pytest.mark.parametrize("seed", range(16))
 def test_depth_first_search_and_the_product_graph_find_the_same(seed, tmp_path):
     module, given = of_behaviours(seed)

@@ -31,7 +31,6 @@ def code(path, engine="auto"):
         return ExitCode.SPEC
 
 
-@pytest.mark.sampled(63)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.text[-40:])
 def test_verdict(case, tmp_path):
     path = written(case, tmp_path)
@@ -49,7 +48,6 @@ def test_verdict(case, tmp_path):
     assert error.value.span is not None
 
 
-@pytest.mark.costly
 def test_native_code_knows_the_level_or_declines(tmp_path):
     declined = 0
     for case in REGISTERS:
@@ -61,7 +59,6 @@ def test_native_code_knows_the_level_or_declines(tmp_path):
     assert declined == 4
 
 
-@pytest.mark.sampled(21)
 @pytest.mark.parametrize("case", EVALUATION, ids=lambda case: case.text[-40:])
 def test_native_code_evaluates_as_tlc_does(case, tmp_path):
     found = run("check", str(written(case, tmp_path)), "--engine", "native")

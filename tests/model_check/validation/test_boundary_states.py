@@ -45,13 +45,6 @@ def rare(wrong, assigned="True", claimed="True"):
     return f"{text}{listed('Rare', nodes=1)}PROOFS = {proofs}"
 
 
-@pytest.mark.sampled(
-    4,
-    "bound --depth 2-assigned-lost_index",
-    "bound --depth 2-assigned-or_of_sets",
-    "check --engine interpret-claimed-lost_index",
-    "prove --no-cache --jobs 1-claimed-lost_index",
-)
 @pytest.mark.parametrize("mutant", WRONG)
 @pytest.mark.parametrize(("command", "place"), [
     ("check --engine interpret", "claimed"),
@@ -71,7 +64,6 @@ def test_a_fault_behind_a_threshold_is_stopped(run, mutant, command, place):
     assert "3210" in said
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("wrong", ["False", "self.log[0] > 0", "1 // (self.k[n] - 3210) > 0"])
 def test_a_failure_in_an_unreachable_boundary_state_is_no_verdict(run, wrong):
     text = rare(wrong, "self.fine(n)", "self.fine(n)").replace("< 5000", "< 2000")
@@ -84,7 +76,6 @@ def test_a_number_that_bounds_loops_is_not_made_large(run):
     assert run(text, "check", "--engine", "interpret")[0] == 0
 
 
-@pytest.mark.sampled(1, "prove --no-cache --jobs 1")
 @pytest.mark.parametrize("command", ["check --engine interpret", "prove --no-cache --jobs 1"])
 def test_an_unreachable_state_in_which_division_rounds_is_no_disagreement(run, command):
     large = "self.k[n] * 1000000 * 1000000 * 1000"
@@ -93,7 +84,6 @@ def test_an_unreachable_state_in_which_division_rounds_is_no_disagreement(run, c
     assert code == 0, said
 
 
-@pytest.mark.sampled(1, "5000")
 @pytest.mark.parametrize("bound", ["self.k[n] * self.k[n] * 50", "5000"])
 def test_a_long_loop_in_an_unreachable_state_is_abandoned(run, bound):
     loops = " ".join(f"for {x} in range({bound})" for x in "abc")

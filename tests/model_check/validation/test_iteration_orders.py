@@ -74,7 +74,6 @@ def model_of(protocol: type[Protocol], mark: int, only: int | None = None) -> Mo
     return Model(name="m", protocol=protocol, sizes={Node: 2}, constants=constants)
 
 
-@pytest.mark.sampled(1)
 @ENGINES
 @pytest.mark.parametrize("mark", [0, 1])
 def test_an_error_in_a_part_of_an_orbit_is_found(mark: int, engine: Engine) -> None:

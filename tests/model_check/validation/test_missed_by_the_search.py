@@ -218,7 +218,6 @@ def _without_a_sample(monkeypatch):
     monkeypatch.setattr(search, "_shuffle_lazily", MagicMock(return_value=()))
 
 
-@pytest.mark.sampled(5, "LateInNestedLoops-Engine.INTERPRET")
 @pytest.mark.usefixtures("_without_a_sample")
 @pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
 @pytest.mark.parametrize(
@@ -453,7 +452,6 @@ class SortAsASet(LateSet):
         return all(not self.log[n] for n in Node) or any(self.log[n][0] for n in frozenset(Node))
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
 @pytest.mark.parametrize("symmetry", [False, True])
 @pytest.mark.parametrize("protocol", [AnyOfASet, LoopOverASet, SortAsASet])

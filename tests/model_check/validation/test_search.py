@@ -111,7 +111,6 @@ def test_the_sample_has_both_ends_and_every_branch(order):
     assert len(seen) < 200
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "resources",
     [Resources(), Resources(threads=2), Resources(fingerprint=1, fingerprint_bits=32)],
@@ -142,7 +141,6 @@ class Jumps(Grid):
         self.x += self.rise()
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [1, 2])
 def test_rare_branches_are_found_in_helpers_and_across_a_wider_layout(threads, monkeypatch):
     monkeypatch.setattr(widening_transfer, "WORTH", 100)

@@ -37,7 +37,6 @@ def text(node, claim="True", cluster=""):
     return FRAME.format(node=node.replace("$", "\n    "), claim=claim, cluster=cluster)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("module", "protocol", "broken"),
     [
@@ -73,7 +72,6 @@ CONTRACT = {
 }
 
 
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize(("node", "claim", "holds"), CONTRACT.values(), ids=CONTRACT)
 def test_the_model_has_exactly_the_faults_of_the_contract(node, claim, holds):
     with loaded(text(node, claim)) as (model,):

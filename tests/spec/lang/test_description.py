@@ -91,7 +91,6 @@ def check(arguments, folder):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2, "roles+network", "draws+restarts")
 @pytest.mark.parametrize("layers", list(itertools.combinations(LAYERS, 2)), ids="+".join)
 def test_two_layers_compose(layers, tmp_path, monkeypatch):
     """The safe vote holds in every engine, and one that a restart forgets is violated."""
@@ -108,7 +107,6 @@ def test_two_layers_compose(layers, tmp_path, monkeypatch):
     assert check([*arguments, "--engine=interpret"], tmp_path)[0] == 12
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     "command", ["simulate --seed=1 --walks=50000 --steps=20", "bound --steps=10", "sweep --time=60"]
 )

@@ -112,7 +112,6 @@ def outputs_of_one_request(text):
         return {x for step in run.steps_of("request", first) for _, x in step.state[position]}
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize(("body", "expected"), OUTPUTS.values(), ids=OUTPUTS)
 def test_a_handler_has_these_outputs(body, expected, caplog):
     with caplog.at_level(logging.DEBUG, "everyday"):

@@ -69,7 +69,6 @@ def write(folder, body, text=KINDS):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("body", "code"), CASES.items())
 def test_the_engines_agree_with_python(body, code, tmp_path):
     file, counts = write(tmp_path, body), set()

@@ -79,7 +79,6 @@ def test_roles_are_proved_for_all_their_sizes(bug, expected, tmp_path):
     assert code in ((0,) if expected == 0 else (12, 14)), said
 
 
-@pytest.mark.costly
 def test_new_writes_a_variant_of_one_role(tmp_path):
     (tmp_path / "base.py").write_text(TWO_PHASE, "utf-8")
     change = ["--change", "Participant.on_message"]

@@ -59,7 +59,6 @@ def text(limits=DRIFT, delay=200, claim="True"):
     return FRAME.format(limits=limits, delay=delay, claim=claim)
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("limits", "delay", "claim", "holds"), CONTRACT.values(), ids=CONTRACT)
 def test_the_model_has_exactly_the_timing_of_the_contract(limits, delay, claim, holds):
     with loaded(text(limits, delay, claim)) as (model,):

@@ -197,7 +197,6 @@ MODELS = [replace(paxos.MODELS[0], protocol=Mine, expect=None)]
 """
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("rule", "expected"), [("len(nodes) == len(Id)", 0), ("False", 13)])
 def test_a_request_may_change_how_many_nodes_must_be_up(rule, expected, tmp_path, monkeypatch):
     monkeypatch.setattr(progress, "MODELS", progress.MODELS[:1])

@@ -146,7 +146,6 @@ def test_code_without_an_effect_gets_one_warning(text, advice, tmp_path):
     assert advice in warning.advice
 
 
-@pytest.mark.sampled(2, "0")
 @pytest.mark.parametrize(("text", "advice"), ERRORS.items(), ids=range(len(ERRORS)))
 def test_an_error_begins_with_the_users_line(text, advice, tmp_path):
     with pytest.raises(SpecError) as caught:
@@ -188,7 +187,6 @@ def test_a_field_that_grows_gets_a_constraint(field, size, tmp_path):
     assert "class MineCluster(RaftCluster, Cluster[Mine])" in advice
 
 
-@pytest.mark.costly
 def test_a_misspelt_constant_is_no_internal_error(tmp_path):
     text = f"{HEAD}{IMPORTS}MODELS = {MODEL.format('Mine', repr('max_terms'))}\n"
     (tmp_path / "typo.py").write_text(text, "utf-8")

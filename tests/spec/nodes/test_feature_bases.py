@@ -31,7 +31,6 @@ def run_on(text, folder, *command):
     return run_here([*command, "mine.py", "--jobs", "1"], folder)
 
 
-@pytest.mark.costly
 def test_the_bug_of_2015_is_found_beyond_the_models(tmp_path):
     code, said = run_on(THESIS, tmp_path, "check")
     assert (code, "Id=4" in said) == (12, True), said
@@ -60,14 +59,12 @@ def test_the_pre_vote_of_the_manual_is_safe_and_makes_progress(text, tmp_path):
     assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
 
 
-@pytest.mark.costly
 def test_pre_vote_stalls_if_a_poll_does_not_spread_its_term(tmp_path):
     text = PRE_VOTE.replace("request.term - 1 > self.current_term", "False")
     code, said = run_on(text, tmp_path, "check")
     assert (code, "The nodes wait in these states" in said) == (13, True), said
 
 
-@pytest.mark.costly
 def test_a_variant_passes_on_the_messages_of_a_feature_in_translated_code(tmp_path):
     _, said = run_on(WITH_PRE_VOTE, tmp_path, "check", "--no-grow", "--size", "Id=2")
     assert ("reduced" in said, "plain Python" in said) == (True, False), said
@@ -111,7 +108,7 @@ KNOWN_MISS = pytest.mark.xfail(
 )
 
 
-@pytest.mark.nightly_cases(*STALLS, *MISSED)
+@pytest.mark.nightly(*STALLS, *MISSED)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "name", [pytest.param(x, marks=KNOWN_MISS if x in MISSED else ()) for x in BUGS]

@@ -211,7 +211,6 @@ def test_a_long_history_is_decided():
         assert not state.linearizable(), seed
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("skips", "code", "said"),
     [

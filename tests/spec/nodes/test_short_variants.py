@@ -55,7 +55,6 @@ def test_it_has_the_models_steps_and_properties_of_the_long_form(tmp_path):
     assert find_protocol(f"{short[0].module}::Eager") is short[0].model.protocol
 
 
-@pytest.mark.costly
 def test_the_python_api_takes_the_node_class(tmp_path):
     result = check(import_file(write(tmp_path, "alone", ALONE)).Alone, restarts=0)
     assert "agreement violated" in result.headline
@@ -87,7 +86,6 @@ def test_a_host_gets_the_quorums_of_the_base(tmp_path):
     assert len(code.universe.elements[raft.Quorum]) == 10
 
 
-@pytest.mark.costly
 def test_a_written_proof_imports_the_variant(tmp_path):
     model = find_models(str(write(tmp_path, "lonely", ALONE)))[0].model
     source = ProofSource(build_starting_proof(model.protocol, [model])).format_proof_file()

@@ -53,7 +53,6 @@ def served(folder):
     raise AssertionError("it does not start")
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(not shutil.which("curl"), reason="there is no curl")
 def test_the_commands_of_the_pages_with_one_server_killed(tmp_path):
     process, port, pids = served(tmp_path)

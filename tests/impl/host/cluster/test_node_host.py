@@ -32,7 +32,6 @@ def unstored_claims(me, to, message, disk):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("is_hasty", [False, True], ids=["as shipped", "sends all before the sync"])
 def test_only_a_leaders_entries_leave_before_the_sync(is_hasty, tmp_path, monkeypatch):
     claims, construct = set(), NodeHost.__init__

@@ -176,7 +176,6 @@ def test_a_survivor_without_hints_gives_its_status_and_a_backup_but_no_empty_rea
     assert re.search(r" 0 +\d+ +2 +1 +0 ", inspected)
 
 
-@pytest.mark.costly
 def test_a_full_store_is_emptied_and_a_server_is_moved(cluster, caplog):
     ask = cluster.client(0).ask
     for key in (b"cache/1", b"cache/2", b"cache/3"):
@@ -195,7 +194,6 @@ def test_a_full_store_is_emptied_and_a_server_is_moved(cluster, caplog):
     ]
 
 
-@pytest.mark.costly
 def test_the_client_passes_over_a_server_that_accepts_and_never_answers(tmp_path, monkeypatch):
     monkeypatch.setattr(client_module, "PROBE_S", (0.2, 60))
     with Threaded(tmp_path, 1) as one, socket.create_server(("127.0.0.1", 0)) as paused:

@@ -80,7 +80,6 @@ def clients(cluster):
         client.session.close()
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("n", range(3))
 def test_etcd3gw_runs_its_own_example(clients, n, monkeypatch, capsys):
     monkeypatch.setattr(example, "Etcd3Client", lambda: clients[n])
@@ -266,7 +265,6 @@ def test_a_lost_disk_is_turned_away_by_a_server_that_has_just_restarted(tmp_path
         assert c.client(1).ask("kv/range", key=b"a").get("count") == "1"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("mistake", ["another backup", "no backup", "other peers"])
 def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mistake):
     def restore(config, value):
@@ -292,7 +290,6 @@ def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mist
         assert not c.processes[0][0].server.node.detectors
 
 
-@pytest.mark.costly
 def test_a_leader_hands_over_before_it_stops(tmp_path):
     """An election takes ten minutes here, so only a transfer can make a leader."""
     c = Threaded(tmp_path, tables=PATIENT.replace("election_ms = 300", "election_ms = 600000"))

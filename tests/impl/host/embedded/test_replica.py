@@ -177,7 +177,6 @@ def test_an_audit_moves_no_method_to_another_thread_and_keeps_the_context(tmp_pa
     assert {threading.get_ident()} == THREADS
 
 
-@pytest.mark.costly
 def test_a_member_joins_and_another_leaves(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path, 1)
     both = cluster.peers | {"s2": cluster.spare}
@@ -197,7 +196,6 @@ def test_a_member_joins_and_another_leaves(tmp_path: Path) -> None:
         cluster.replica("s1").start()
 
 
-@pytest.mark.costly
 def test_a_timeout_says_why_each_peer_is_missing(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path, 3)
     shorter = {name: cluster.peers[name] for name in ("s1", "s2")}
@@ -434,7 +432,6 @@ def test_the_simulation_of_the_guide(guide: Any) -> None:
         guide("test_counter").test_each_addition_counts_once(seed)
 
 
-@pytest.mark.costly
 def test_the_asyncio_program_of_the_guide(guide: Any, tmp_path: Path) -> None:
     """Two other replicas keep the quorum, over TLS."""
     generate_certificates(tmp_path / "certs", ["s1", "s2", "s3"])
@@ -465,7 +462,6 @@ def test_the_counter_of_the_guide_survives_being_killed(tmp_path: Path) -> None:
             assert sorted(int(x.readline()) for x in outputs) == expected
 
 
-@pytest.mark.costly
 def test_a_replica_keeps_the_longer_timeout_of_its_last_run(tmp_path: Path) -> None:
     cluster, promise = Cluster(tmp_path, 1), tmp_path / "s1" / "election_ms"
     with cluster.replica("s1", tuning=Tuning(20, 600_000)):

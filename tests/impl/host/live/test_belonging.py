@@ -41,7 +41,6 @@ async def named(servers: list[Server]) -> str:
     return name
 
 
-@pytest.mark.costly
 def test_a_cluster_without_a_name_gets_one(tmp_path: Path) -> None:
     """Another one than any other; and it keeps it, whoever starts again."""
 
@@ -95,7 +94,6 @@ def test_a_name_that_one_server_was_given_becomes_that_of_all(tmp_path: Path) ->
     asyncio.run(run())
 
 
-@pytest.mark.costly
 def test_a_first_leader_without_a_name_takes_that_of_its_voter(tmp_path: Path) -> None:
     """Once it drew another, and the servers that had one refused it."""
 
@@ -112,7 +110,6 @@ def test_a_first_leader_without_a_name_takes_that_of_its_voter(tmp_path: Path) -
     asyncio.run(run())
 
 
-@pytest.mark.costly
 def test_a_server_of_another_cluster_is_refused_by_name(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -142,7 +142,6 @@ def test_a_log_that_cannot_be_written_is_named(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.costly
 def test_where_there_is_no_unix() -> None:
     """As on Windows, which lacks these modules: a client runs, a server says why it does not."""
     (port,) = free(1)

@@ -128,7 +128,6 @@ class Bench:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(3, "impl.raft")
 @pytest.mark.parametrize("target", CALLS, ids=lambda x: x.rpartition(":")[2])
 def test_nothing_leaves_before_the_sync(target, tmp_path):
     bench = Bench(target, tmp_path, crashes=0.02)
@@ -137,7 +136,6 @@ def test_nothing_leaves_before_the_sync(target, tmp_path):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "Voter")
 @pytest.mark.parametrize("target", [VOTER, MIRROR], ids=["Voter", "Mirror"])
 def test_a_run_with_crashes_is_a_behaviour_of_the_cluster_model(target, tmp_path):
     bench = Bench(target, tmp_path, trace=True, crashes=0.02)
@@ -148,7 +146,6 @@ def test_a_run_with_crashes_is_a_behaviour_of_the_cluster_model(target, tmp_path
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("fault", ["stores nothing", "cancels no timer"])
 def test_a_host_that_breaks_the_contract_is_found_out(fault, tmp_path, monkeypatch):
     if fault == "stores nothing":
@@ -161,7 +158,6 @@ def test_a_host_that_breaks_the_contract_is_found_out(fault, tmp_path, monkeypat
     assert result.exit_code == 12, result.output
 
 
-@pytest.mark.sampled(3, "impl.paxos.single_decree")
 @pytest.mark.parametrize("target", [*CALLS][:-1], ids=lambda x: x.rpartition(":")[2])
 def test_a_malformed_message_reaches_no_core(target, tmp_path):
     bench = Bench(target, tmp_path, crashes=0.02)

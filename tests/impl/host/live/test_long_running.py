@@ -63,7 +63,6 @@ def test_a_folder_of_version_0_2_keeps_its_meaning_through_edits(tmp_path):
         assert cluster.request(READ, "s2") == [3, entry | {"author": "n1", "term": 7}, True]
 
 
-@pytest.mark.costly
 def test_a_burst_arrives_a_step_writes_its_change_and_a_signal_ends_a_loop(tmp_path):
     with LocalCluster(LEDGER, 2, tmp_path, insecure=True, timeout=120) as cluster:
         cluster.submit({"is": "Burst", "count": 3000})
@@ -87,7 +86,6 @@ def test_a_burst_arrives_a_step_writes_its_change_and_a_signal_ends_a_loop(tmp_p
     assert (code, is_named, "on_request() has not returned" in log) == (1, True, True), log
 
 
-@pytest.mark.costly
 def test_nodes_end_with_their_parent(tmp_path):
     command = [*RUN, "impl.paxos.single_decree", "--nodes=1", "--insecure", f"--data={tmp_path}"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as parent:
@@ -104,7 +102,6 @@ def test_nodes_end_with_their_parent(tmp_path):
     wait_until(is_unreachable)
 
 
-@pytest.mark.costly
 def test_a_wrong_address_does_not_merge_clusters_without_names(tmp_path):
     addresses = [Address("127.0.0.1", port) for port in free(3)]
     peers = ["--insecure", *(f"--peer=s{n}={at}" for n, at in enumerate(addresses, 1))]

@@ -91,7 +91,6 @@ def cluster(tmp_path: Path) -> Iterator[Cluster]:
         network.__exit__()
 
 
-@pytest.mark.costly
 def test_both_sides_notice_that_the_network_is_gone(cluster: Cluster) -> None:
     cluster.put("before")
     cluster.network.cut()

@@ -9,14 +9,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 from tests.docs.pages import ROOT, blocks
 
 from .cluster import free
 
 
-@pytest.mark.costly
 def test_the_commands_of_the_page(tmp_path: Path) -> None:
     (script,) = (x.text for x in blocks(ROOT / "impl/host/live/README.md") if "$live" in x.text)
     ports = {str(n): str(port) for n, port in enumerate(free(3), 7101)}

@@ -97,13 +97,11 @@ def test_single_decree_paxos_from_the_command_line(tmp_path):
     assert run.returncode == 0
 
 
-@pytest.mark.costly
 def test_registers_on_multi_paxos_are_linearizable_under_faults(tmp_path):
     run, passed = run_with_faults(tmp_path, seed=2)
     assert passed, run.history
 
 
-@pytest.mark.costly
 def test_a_node_catches_up_with_a_snapshot_of_more_than_a_megabyte(tmp_path):
     value, options = "x" * VALUE_LENGTH, ["--snapshot-entries=70", "--tick-ms=4"]
 
@@ -159,7 +157,6 @@ MODELS = [Model(name="m", protocol=Checked, sizes={Id: 3}, quorums={Quorum: at_l
 """
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("more", "nodes", "expected"),
     [

@@ -31,7 +31,6 @@ def certs(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
-@pytest.mark.costly
 def test_servers_stop_whenever_they_are_told_to(tmp_path: Path, certs: Path) -> None:
     """Also while they connect, greet each other or send. (With ``asyncio.wait_for`` of Python 3.11
     a server that was told so in the wrong moment went on for ever.)"""
@@ -154,7 +153,6 @@ def test_who_is_not_of_the_cluster_is_not_heard(tmp_path: Path, certs: Path) -> 
     asyncio.run(run())
 
 
-@pytest.mark.costly
 def test_over_plain_tcp_when_asked_for(tmp_path: Path) -> None:
     """A server is stopped and comes back; the logs are explained."""
 

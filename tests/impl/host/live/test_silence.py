@@ -83,7 +83,6 @@ def test_a_server_that_is_reached_and_says_nothing(caplog: pytest.LogCaptureFixt
     asyncio.run(run())
 
 
-@pytest.mark.costly
 def test_a_server_that_beats_is_left_alone(caplog: pytest.LogCaptureFixture) -> None:
     """So is one of version 1, which says nothing after its welcome."""
     beats = 0
@@ -111,7 +110,6 @@ def test_a_server_that_beats_is_left_alone(caplog: pytest.LogCaptureFixture) -> 
     assert caplog.text == ""
 
 
-@pytest.mark.costly
 def test_a_server_that_connects_and_says_nothing_more(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -200,7 +200,6 @@ def test_every_hosted_step_is_a_step_of_the_model(seeds, tmp_path):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("skipped", ["undo", "_edits", "_adopt_new_parts"])
 def test_a_host_that_skips_part_of_a_transaction_is_found_out(skipped, tmp_path, monkeypatch):
     monkeypatch.setattr(transactions.NodeFields, skipped, lambda *_: ())

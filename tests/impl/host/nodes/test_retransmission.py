@@ -72,7 +72,6 @@ SENT = {
 }
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("base", SENT)
 def test_neither_requests_nor_timers_repeat_what_is_in_flight(base):
     assert asyncio.run(list_sent_to_silent_node(base)) == SENT[base]

@@ -184,7 +184,6 @@ def test_a_store_that_does_not_sync(kind: Kind, monkeypatch: pytest.MonkeyPatch)
 ERRORS = [k for k in STORED if k.dose.errors]
 
 
-@pytest.mark.sampled(2, "paxos, 5 servers", "raft, snapshots in small pieces")
 @pytest.mark.parametrize("kind", ERRORS, ids=lambda k: k.name)
 def test_a_store_that_drops_an_error(kind: Kind, monkeypatch: pytest.MonkeyPatch) -> None:
     """It says that it has stored what it has not. What follows may make no sense without that."""
@@ -208,7 +207,6 @@ def test_a_store_that_drops_an_error(kind: Kind, monkeypatch: pytest.MonkeyPatch
     assert all(re.search(r"finds|nonsense|a torn write for damage", x) for x in noticed)
 
 
-@pytest.mark.sampled(1, "paxos, 5 servers")
 @pytest.mark.parametrize("kind", ERRORS, ids=lambda k: k.name)
 def test_a_host_that_goes_on_after_an_error(kind: Kind, monkeypatch: pytest.MonkeyPatch) -> None:
     """It tells others of what was never stored."""

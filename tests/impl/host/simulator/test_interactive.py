@@ -168,7 +168,6 @@ ACTIONS = st.tuples(
 )
 
 
-@pytest.mark.costly
 @settings(max_examples=60, deadline=None)
 @given(st.sampled_from(["paper", "pre_vote"]), st.integers(0, 99), st.lists(ACTIONS, max_size=25))
 def test_continuing_and_rewinding_give_the_frames_of_one_run_from_the_start(variant, seed, actions):

@@ -64,7 +64,6 @@ def run_with_faults(seed: int) -> tuple[list[Any], list[str]]:
         return [(x.finished, repr(x.error)) for x in (*writes, *reads)] + final, cluster.events
 
 
-@pytest.mark.sampled(2, "1", "3")
 @pytest.mark.parametrize("seed", range(4))
 def test_calls_are_linearizable_under_faults(seed: int) -> None:
     assert run_with_faults(seed)[1]
@@ -76,7 +75,6 @@ def test_calls_are_linearizable_under_faults_in_many_runs() -> None:
     assert all(run_with_faults(seed)[1] for seed in rotate(range(4, 200)))
 
 
-@pytest.mark.costly
 def test_a_seed_replays() -> None:
     assert run_with_faults(4) == run_with_faults(4)
 

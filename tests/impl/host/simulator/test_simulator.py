@@ -25,7 +25,6 @@ from ballotproof.impl.raft.server import Role, Server
 from ballotproof.impl.refine.soak import judged, smallest
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize("seed", range(len(KINDS)))
 def test_what_was_written_down_is_the_same_run(seed: int) -> None:
     run = run_of(seed)
@@ -36,7 +35,6 @@ def test_what_was_written_down_is_the_same_run(seed: int) -> None:
     assert again.history == told.history
 
 
-@pytest.mark.costly
 def test_same_seed_same_run_in_another_process() -> None:
     """Byte by byte, however Python shuffles its sets."""
     command = ["ballotproof.impl.refine.soak", "--runs", "10", "--journal"]
@@ -148,7 +146,6 @@ class Late(RaftProgram):
         return core, tuple(sorted(effects, key=lambda e: isinstance(e, Persist)))
 
 
-@pytest.mark.costly
 def test_a_failing_run_becomes_small() -> None:
     """It needs a few of some thousand faults and decisions, and fails again whenever it is run."""
     storm = next(k for k in KINDS if "storm" in k.name)

@@ -100,7 +100,6 @@ def survived(disk: Image, run: Run, least: int) -> None:
         right(opened(disk)[2], least, run.appended)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("family", FileSystemKind)
 def test_every_single_fault(family: FileSystemKind) -> None:
     """The host stops, and starts again."""
@@ -112,7 +111,6 @@ def test_every_single_fault(family: FileSystemKind) -> None:
     assert set(ends) == {"opened", "refused", "more than was told"}
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("family", FileSystemKind)
 @pytest.mark.parametrize("unheard", [False, True])
 def test_a_process_is_killed_before_each_change(family: FileSystemKind, unheard: bool) -> None:
@@ -203,7 +201,6 @@ def test_a_server_starts_on_a_full_disk(family: FileSystemKind) -> None:
         survived(disk, run, run.appended)
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("seeds", [3, pytest.param(60, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("family", FileSystemKind)
 def test_long_lives(family: FileSystemKind, seeds: int) -> None:

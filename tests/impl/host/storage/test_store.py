@@ -165,7 +165,6 @@ SURVIVED: set[Left] = set()
 """What one family may leave another may leave as well, and it need not be opened twice."""
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("family", FileSystemKind)
 @pytest.mark.parametrize("script", SCRIPTS, ids=lambda s: f"{len(s)}")
 def test_every_crash_point(script: Script, family: FileSystemKind) -> None:
@@ -259,7 +258,6 @@ def closed(script: Script) -> tuple[Image, int]:
     return make_disk_image({name: files.read(name) for name in files.names()}), run.appended
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("script", SCRIPTS, ids=lambda s: f"{len(s)}")
 def test_every_flipped_bit_is_refused(script: Script) -> None:
     """Or it is in one of the two slots of ``synced``, and harms nothing."""

@@ -345,11 +345,6 @@ def walk(system: Interpreter, seed: int) -> list[Any]:
     return states[:: max(1, len(states) // STATES)]
 
 
-@pytest.mark.sampled(
-    3,
-    "byzantine.byzantine_paxos/4-acceptors-2-ballots",
-    "primary.viewstamped/2-replicas-2-views-log-2",
-)
 @pytest.mark.parametrize("found", MODELS)
 def test_formulas_agree_with_the_interpreter(found: FoundModel) -> None:
     refused = WITHOUT_FORM.get(found.module)

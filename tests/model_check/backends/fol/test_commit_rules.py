@@ -77,14 +77,12 @@ def is_proved(rule, *, thorough):
     return all(x.status.holds for x in results.values())
 
 
-@pytest.mark.sampled(1, "append and sort")
 @pytest.mark.parametrize("name", RULES)
 def test_a_rule_is_proved(name):
     assert is_proved(RULES[name], thorough=True)
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", WRONG)
 def test_a_rule_that_commits_too_much_is_not(name):
     assert not is_proved(WRONG[name], thorough=False)

@@ -123,7 +123,6 @@ def random_statement(chance: random.Random, template: str) -> str:
     return text.replace("{a:", "{z:")
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "seed", [0, 1, *(pytest.param(x, marks=pytest.mark.slow) for x in range(2, 24))]
 )
@@ -148,7 +147,6 @@ def both(threshold: str) -> str:
     return f"not ({' and '.join(threshold.format(n=x) for x in counts)})"
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("claim", "is_true"),
     [

@@ -232,7 +232,6 @@ def conditions_of(folder, statement):
     return generate_obligations(find_proofs(str(file))[0].proof)
 
 
-@pytest.mark.sampled(9)
 @pytest.mark.parametrize("statement", ACCEPTED.strip().splitlines())
 def test_an_idiom_agrees_with_plain_python(statement, tmp_path):
     conditions, chance = conditions_of(tmp_path, statement), random.Random(0)

@@ -172,7 +172,6 @@ def compare(loop):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("loop", READ.values(), ids=READ)
 def test_the_formulas_agree_with_running(loop):
     assert compare(loop) == len(CASES)
@@ -196,7 +195,6 @@ def test_a_read_after_a_gap_remains_an_error(gap):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("text", "right", "wrong"),
     [
@@ -226,7 +224,6 @@ def test_the_commit_rule_of_the_paper_stays_within_its_range(slack):
     assert is_proved_free_of_errors(loop) == (slack == 0)
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("loop", REFUSED.values(), ids=REFUSED)
 def test_another_loop_is_named_at_its_line(loop):
     with pytest.raises(

@@ -40,7 +40,6 @@ def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
     }
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("target", ["paxos.single_decree", "paxos.fast", "raft.replication"])
 @pytest.mark.parametrize("named", [True, False], ids=["named", "plain"])
 def test_what_was_asked_before_changes_nothing(target: str, named: bool) -> None:

@@ -146,7 +146,6 @@ def proof_of(folder, case):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(6, "one more-True")
 @pytest.mark.parametrize("is_true", [True, False])
 @pytest.mark.parametrize("name", CASES)
 def test_a_claim_follows_only_if_it_is_true(name, is_true, tmp_path):
@@ -168,7 +167,6 @@ SCOPES = {
 }
 
 
-@pytest.mark.sampled(2, "literals")
 @pytest.mark.parametrize("name", SCOPES)
 def test_derived_axioms_are_in_the_verdict_and_certified(name, tmp_path):
     result = prove(proof_of(tmp_path, CASES[name][0]), QUICK, cache=False)

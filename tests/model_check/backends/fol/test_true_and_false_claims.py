@@ -146,7 +146,6 @@ def ask_solver(file):
     return prover.prove(conditions.select_obligations(["step/claim"]))["step/claim"]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("case", CASES)
 def test_a_true_claim_is_proved(case, tmp_path):
     file = write_proof(tmp_path, *CASES[case][:2])

@@ -42,7 +42,6 @@ def prove(folder, name, module, configuration):
     return code, " ".join(text.split())
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("assumed", "name"),
     [

@@ -45,7 +45,6 @@ def imported(path):
     return run_on_large_stack(lambda: import_as_text(load(path, None, SMALL[path])))
 
 
-@pytest.mark.costly
 def test_imports_pass_mypy(tmp_path):
     for path in SMALL:
         assert "# Compared with the module only for the configured constants." in imported(path)
@@ -150,7 +149,6 @@ Total(f, S) == IF S = {} THEN 0 ELSE LET e == CHOOSE e \in S : TRUE IN f[e] + To
 """
 
 
-@pytest.mark.sampled(7, "@recursive(depth=6)", "X0 = 0", "self.least(")
 @pytest.mark.parametrize("line", CONSTRUCTS)
 def test_a_construct_is_imported_and_runs_natively(line, tmp_path):
     first, step = CONSTRUCTS[line]
@@ -233,7 +231,6 @@ Ahead == (\A n \in N : x[n] = 1) => [](\A n \in N : x[n] > 0)
 CLAIMS = "CONSTANT N = {a, b} SPECIFICATION Spec PROPERTIES Each Counts Rests Opens Stays Ahead"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("fairness", "text", "broken"), [
     (r"\A p \in N : SF_x(Up(p))", 'strongly_fair(It.Up, each="n")', ""),
     (r"\A p \in N : WF_x(Up(p))", 'weakly_fair(It.Up, each="n")', "Each Counts_1 Counts_2 Rests"),

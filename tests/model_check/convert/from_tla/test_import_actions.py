@@ -131,7 +131,6 @@ CASES = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(15)
 @pytest.mark.parametrize("name", CASES)
 def test_an_import_fails_where_the_module_does_or_names_a_condition(name, tmp_path):
     expected, parts = CASES[name]

@@ -97,12 +97,6 @@ def check_exit_code(path):
     return run("check", str(path), "--engine", "interpret").exit_code
 
 
-@pytest.mark.sampled(
-    6,
-    "a model value in a fixed set",
-    "a set with elements of two sorts",
-    "strings beside the one that stands for None",
-)
 @pytest.mark.parametrize("name", CASES)
 def test_the_headline_excludes_the_other_constants(name, tmp_path):
     text, configured, other, condition = CASES[name]

@@ -22,7 +22,6 @@ def import_text(folder, formula, definition=""):
     return result.output
 
 
-@pytest.mark.sampled(8)
 @pytest.mark.parametrize("form", ["{} # {}", r"\A f \in {{{}, {}}} : x < 2"])
 @pytest.mark.parametrize(
     ("one", "other", "is_error_in_tlc"),

@@ -56,12 +56,6 @@ VALUES = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(
-    9,
-    "names that are special in Python",
-    "recursion reads a primed variable",
-    "the operator of a fold primes an entry",
-)
 @pytest.mark.parametrize("name", VALUES)
 def test_a_definition_keeps_its_value(name, tmp_path):
     expected, *parts = VALUES[name]
@@ -112,9 +106,6 @@ LOST = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(
-    11, "a new value that another key may overwrite", "a second use of a definition"
-)
 @pytest.mark.parametrize("name", LOST)
 def test_a_lost_error_is_declared(name, tmp_path):
     claim, *parts = LOST[name]

@@ -43,7 +43,6 @@ Steps == []{steps}"""
     return run_on_large_stack(lambda: result_of(compare_module, folder, 1, Node("", (text,))))
 
 
-@pytest.mark.sampled(9)
 @pytest.mark.parametrize("name", PREDICATES)
 def test_a_predicate_has_the_value_of_the_module(tmp_path, name):
     result = compare(tmp_path, PREDICATES[name])

@@ -77,14 +77,12 @@ CASES = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(12)
 @pytest.mark.parametrize("name", CASES)
 def test_the_comparison_corrects_nothing(name, tmp_path):
     expected, *parts = CASES[name]
     assert expected in imported(tmp_path, *parts)
 
 
-@pytest.mark.costly
 def test_a_recursive_operator_that_is_an_argument_gets_its_own_arguments(tmp_path):
     more = r"""RECURSIVE F(_, _)
 Call(G(_, _), f, n) == G(f, n)
@@ -132,7 +130,6 @@ OPERANDS = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(7)
 @pytest.mark.parametrize("name", OPERANDS)
 def test_a_dropped_operand_is_declared_although_its_text_remains(name, tmp_path):
     is_dropped, claim, *parts = OPERANDS[name]

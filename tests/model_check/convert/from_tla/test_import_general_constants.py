@@ -22,7 +22,6 @@ def prove(folder, text, invariant, constants):
     return path, " ".join(done.output.split())
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("text", "invariant", "constants", "other", "condition"), [
     ("CONSTANTS A, B", 'A = "a"', 'B = "a" A <- B', 'B = "b"', 'B is "a"'),
     ("CONSTANT B  D == {}", "1 \\notin D", "B = {} D <- B", "B = {1}", "B is empty"),
@@ -49,7 +48,6 @@ def test_what_is_not_general_is_named(text, invariant, constants, other, conditi
     assert run("check", path, *changes).exit_code == 12
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("definition", "constants"), [
     (r"{2 * i : i \in 1..N} \cup {N}", ""),
     (r"{i \in 0..N : i > 0} \ {7}", ""),

@@ -17,7 +17,6 @@ def import_text(tmp_path, definitions):
     return result.output
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize(("body", "is_recognised"), [
     (LARGEST, True),
     (r"CHOOSE m \in S : ~ \E o \in S : o > m", True),

@@ -12,7 +12,6 @@ Small == x \in {0, 1}
 Claim == <>(x = 0)"""
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_a_command_that_checks_no_deadlock_needs_no_condition_for_it(command, tmp_path):
     text = FAIR + "\nASSUME N > 1"
@@ -62,7 +61,6 @@ Claim == <>(x = 2)"""
     assert ("the fairness conditions has a value" in result.output) == is_declared
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("is_assumed", [False, True])
 @pytest.mark.parametrize(
     ("formula", "value", "condition"),

@@ -52,7 +52,6 @@ def imported(*parts):
     return run_on_large_stack(lambda: module.import_as_text(model))
 
 
-@pytest.mark.sampled(7, "EXCEPT at a key of another type")
 @pytest.mark.parametrize("name", FALSE_PREDICATES)
 def test_a_false_predicate_is_violated(tmp_path, name):
     value, other, predicate = FALSE_PREDICATES[name]

@@ -14,7 +14,6 @@ Spec == x = 0 /\ [][x' = 1]_x
 Property == [](x >= 0) /\ """
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     "formula",
     [
@@ -32,7 +31,6 @@ def test_the_headline_says_that_the_context_has_a_value(tmp_path, formula):
     assert "for every size if each use of the operands" in prove_without_validation(path).output
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "formula",
     [

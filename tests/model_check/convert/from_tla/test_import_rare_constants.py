@@ -114,14 +114,12 @@ NOT_PROVED = {
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize("name", NOT_PROVED)
 def test_a_module_that_fails_is_not_proved(name, tmp_path):
     done = prove_without_validation(NOT_PROVED[name].write(tmp_path))
     assert done.exit_code == 14, done.output
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("case", [
     Case(r"x \in Seq({2})", "SetToBag({2})"),
     Case(r"x \notin [f : {1}]", 'SetToBag({"f"})'),
@@ -139,7 +137,6 @@ LOST_OPERAND = "each use of the operands at"
 UNDEFINED_FOR = "<<1>>[IF Rare /\\ {} THEN 2 ELSE 1] > 0".format
 
 
-@pytest.mark.sampled(12)
 @pytest.mark.parametrize(("case", "condition"), [
     (Case(r"A \subseteq I(B)!Set", more=INSTANCE, constants=("Set = {c, d}", "A = {c, d}",
         "B = {c, d}"), other="B = {c}"), "B is Set"),
@@ -171,7 +168,6 @@ def test_what_the_import_does_not_cover_is_declared(case, condition, tmp_path):
     assert condition in imported(case.write(tmp_path))
 
 
-@pytest.mark.costly
 def test_a_proof_needs_no_condition_on_the_order_of_elements(tmp_path):
     text = r"""EXTENDS Naturals  CONSTANTS S, Nil  VARIABLE x
 Init == x = [s \in S |-> Nil]
@@ -184,7 +180,6 @@ Inv == \A s \in S : x[s] # Nil => x[s].f > 0"""
     assert ORDER in imported(path)
 
 
-@pytest.mark.costly
 def test_a_written_proof_has_the_condition_on_order_while_it_is_open(tmp_path):
     text = r"""EXTENDS Integers  CONSTANTS N, M  VARIABLE x
 Init == x = 0
@@ -214,7 +209,6 @@ def write_module(folder, text, other="", configuration=""):
     return path
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("step", "exit_code"), [
     (r"(x' = 1 /\ y' = [k \in S |-> x']) \cdot Reset", 14),
     (r"((x' = 1 /\ y' = y) \cdot (x' = 0 /\ y' = [k \in S |-> x])) \cdot Reset", 14),
@@ -228,7 +222,6 @@ Inv == x = 0 /\ \A k \in S : y[k] = 0"""
     assert done.exit_code == exit_code, done.output
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("substitute", "action", "is_left_out"), [
     ("0", "v' = 1 /\\ w' = 2", True),
     ("x", "v' = 1 /\\ w' = 2", True),
@@ -258,7 +251,6 @@ Refines == I!Spec"""
     )
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("definition", "conjunct", "configuration"), [
     ("Assert(c, m) == <<1, 2>>[m] = 1", "Assert(TRUE, 3)", ""),
     ("INSTANCE TLC  Mine(c, m) == <<1, 2>>[m] = 1", "Assert(TRUE, 3)", "Assert <- Mine"),

@@ -85,7 +85,6 @@ VIOLATED = {
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(10)
 @pytest.mark.parametrize("name", VIOLATED)
 def test_a_violated_property_is_not_proved(name, tmp_path):
     path = write(tmp_path, *VIOLATED[name])
@@ -95,7 +94,6 @@ def test_a_violated_property_is_not_proved(name, tmp_path):
     assert "could not be replayed" not in said
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("module", "condition"), [
     (("y = 0", "0", "y' = IF Far THEN Head(<<>>) ELSE 0"), "ill-typed part of It.tla:6"),
     (("y = 0", "0", r"y' = IF Far THEN CHOOSE i \in {} : TRUE ELSE 0"), "ill-typed part"),
@@ -215,7 +213,6 @@ def test_a_first_index_that_is_computed_from_a_constant_fixes_it(tmp_path):
 MESSAGES = """{[type |-> "a", n |-> 1], [type |-> "b", n |-> 2]}"""
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("first", "step", "declared"), [
     ("0", r"""ENABLED (Assert(~Far, "") /\ y' = 1) /\ y' = y""", "an Assert"),
     ("0", r"""IF Far THEN Assert(FALSE, "") /\ FALSE ELSE y' = y""", "an Assert"),
@@ -287,7 +284,6 @@ EQUAL_ARMS = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", EQUAL_ARMS)
 def test_arms_with_one_text_do_not_share_what_is_known_in_the_first(name, tmp_path):
     """Unless the translation is right, the comparison leaves the invariant out."""
@@ -317,7 +313,6 @@ RECURSIVE Repeat(_, _)
 Repeat(p, n) == IF n = 0 THEN Same(p) ELSE Repeat(p, n - 1)"""
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("claim", "step"), [
     ("[][Far => Ap(Kept, x)]_x", "y' = y"),
     ("[][Far => Repeat(x, 1)]_x", "y' = y"),

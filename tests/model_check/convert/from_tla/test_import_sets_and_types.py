@@ -45,12 +45,6 @@ def imported_behind_guard(folder, claim, value):
     return imported(folder, f"x > 5 => ({claim})", first, COUNT, "INSTANCE Sequences")
 
 
-@pytest.mark.sampled(
-    10,
-    "a function of names in a product",
-    "a number in STRING",
-    "a skipped field that is not a set",
-)
 @pytest.mark.parametrize("name", DECLARED)
 def test_an_error_of_tlc_is_declared(name, tmp_path):
     expected, claim, value = DECLARED[name]

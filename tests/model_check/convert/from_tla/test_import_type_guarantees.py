@@ -39,7 +39,6 @@ NOT_PROVED = {
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", NOT_PROVED)
 def test_a_false_claim_is_not_proved(name, tmp_path):
     claim, constant = NOT_PROVED[name]
@@ -64,7 +63,6 @@ CONDITIONS = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", CONDITIONS)
 def test_a_guarantee_that_can_fail_is_declared(name, tmp_path):
     expected, definitions, claim, constant = CONDITIONS[name]

@@ -87,7 +87,6 @@ def write(folder, text, constants):
     return str(put(folder, HEAD + text, configuration))
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize("name", CASES)
 def test_the_failing_configuration_is_named_with_a_command_that_shows_it(name, tmp_path):
     text, constants, failing, _ = CASES[name]
@@ -97,7 +96,6 @@ def test_the_failing_configuration_is_named_with_a_command_that_shows_it(name, t
     assert run(*command).exit_code in (12, 65)
 
 
-@pytest.mark.sampled(3, "a number is negative")
 @pytest.mark.parametrize("name", CASES)
 def test_the_translation_alone_claims_nothing_false(name, tmp_path):
     text, constants, _, condition = CASES[name]
@@ -127,7 +125,6 @@ Inv == ok \in [Old -> BOOLEAN] /\ \A n \in Voter : ok[n]"""
     assert "if Voter is {a, b} and Old is {a, b}" in " ".join(done.output.split())
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("text", "constants", "condition"), [
     (r"""CONSTANT N  VARIABLE x
 Init == x = 5 \/ x \in 1..N-4
@@ -203,7 +200,6 @@ def test_failures_far_from_the_configuration(text, constants, condition, tmp_pat
     assert condition in output if condition else "proved for" not in output
 
 
-@pytest.mark.costly
 def test_the_verdict_says_how_much_was_compared():
     (proof,) = json.loads(run("prove", f"{MODULES}/Vote.tla", "--json").stdout)["proofs"]
     states, configurations = proof["import_states"], proof["import_configurations"]
@@ -212,7 +208,6 @@ def test_the_verdict_says_how_much_was_compared():
     assert said in run("prove", f"{MODULES}/Vote.tla").output
 
 
-@pytest.mark.costly
 def test_every_kind_of_value_has_its_counterpart(tmp_path):
     text = r"""CONSTANTS Node, Voter, Nil, N  VARIABLES table, log, sent, mixed, pairs
 ASSUME N \in 0..3

@@ -65,9 +65,6 @@ CASES = {
 }  # fmt: skip
 
 
-@pytest.mark.sampled(
-    10, "a model value is a bound of an interval", "the order of sets in fields of two types"
-)
 @pytest.mark.parametrize("name", CASES)
 def test_a_rule_keeps_the_value_and_the_errors(name, tmp_path):
     expected, *parts = CASES[name]

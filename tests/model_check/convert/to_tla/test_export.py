@@ -39,7 +39,6 @@ def test_the_module_has_the_same_states(name: str, tmp_path: Path) -> None:
     )
 
 
-@pytest.mark.costly
 @pytest.mark.skipif(not found(), reason="TLC needs Java")
 def test_tlc_says_the_same(tmp_path: Path) -> None:
     model = find_models("commit.two_phase/3-resource-managers")[0].model
@@ -141,7 +140,6 @@ MODELS = [Model(name="m", protocol=Loops, sizes={Node: 2}, fairness=FAIR)]
 """
 
 
-@pytest.mark.costly
 def test_loops_in_order_and_fairness_for_messages_with_numbers(tmp_path: Path) -> None:
     with loaded(LOOPS) as (model,):
         made, states = export(model), check_ours(model).evidence.states

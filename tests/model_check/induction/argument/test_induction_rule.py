@@ -24,7 +24,6 @@ def test_a_lemma_by_induction_is_proved_and_certified(tmp_path):
     assert (code, "induction for good, its order verified" in said) == (0, True), said
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "key", ["m.stamp", "m.stamp.number", "-m.stamp.number", "0", "m.stamp.site", "(m.is_good, 1)"]
 )
@@ -33,7 +32,6 @@ def test_no_key_proves_a_false_lemma(key, tmp_path):
     assert list_failures(read_answer(said)[1]["bad"]) == {"any state": "not inductive"}
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "claim",
     [
@@ -48,7 +46,6 @@ def test_the_least_key_gets_no_hypothesis(claim, tmp_path):
     assert list_failures(read_answer(said)[1]["bad"]) == {"any state": "not inductive"}
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("how", ["induction=lambda m: m.stamp.number", "follows_from=[]"])
 def test_a_cached_induction_does_not_serve_another_key(how, tmp_path):
     """Without the right key, only an infinite chain refutes the lemma."""
@@ -104,7 +101,6 @@ def test_another_function_called_all_is_refused(tmp_path):
     assert "error[BP" in prove(tmp_path, lemma, protocol=f"{RELAY}\nall = any\n")[1]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("first", "second"),
     [

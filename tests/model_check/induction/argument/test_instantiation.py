@@ -109,7 +109,6 @@ def test_renaming_keeps_the_meaning():
         assert evaluate(t.rename_by_height(f), structure, {}) == evaluate(f, structure, {})
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(10))
 def test_what_is_true_of_a_structure_is_not_refuted(seed):
     """Each instance must hold there too, for some values of the new constants."""

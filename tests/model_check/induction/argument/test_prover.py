@@ -67,7 +67,6 @@ def test_an_edited_action_is_solved_again(tmp_path, solved):
         assert len(list_failures(read_answer(said)[1]["high"])) == failures
 
 
-@pytest.mark.costly
 def test_an_edited_lemma_comes_first_and_is_all_that_is_solved(tmp_path, solved):
     trivial = define("plain", "True")
     assert prove(tmp_path, trivial)[0] == 0
@@ -114,7 +113,6 @@ def test_a_variant_inherits_the_lemmas_and_solves_only_its_own_handler(tmp_path,
         assert solved == ["receive/answered_are_seen PreAcceptOK"]
 
 
-@pytest.mark.costly
 def test_a_project_proves_its_files_of_lemmas(tmp_path):
     (tmp_path / "pyproject.toml").write_text('[tool.ballotproof]\nspecs = ["."]\n', "utf-8")
     (tmp_path / "relay.py").write_text(RELAY, "utf-8")
@@ -129,7 +127,6 @@ def test_a_project_proves_its_files_of_lemmas(tmp_path):
         assert (code, "draft.py/lemmas" in said, "more.py/lemmas" in said) == (12, True, True), said
 
 
-@pytest.mark.costly
 def test_the_long_attempts_wait_until_no_lemma_has_a_counterexample(tmp_path, monkeypatch):
     """Only the long attempts are allowed to succeed here."""
     decided, decide = [], ProofSearch._decide
@@ -170,7 +167,6 @@ def test_an_interrupted_draft_shows_the_answers_that_it_has(tmp_path, monkeypatc
     assert "no handler breaks" not in said
 
 
-@pytest.mark.costly
 def test_a_missing_induction_is_suggested_and_the_protocol_is_not_called_left_out(tmp_path):
     """Only an infinite chain of notes refutes the lemma `good`."""
     protocol = RELAY.partition("MODELS")[0]
@@ -206,7 +202,6 @@ class Lemmas(RaftProof, Cluster[Mine]):
 """
 
 
-@pytest.mark.costly
 def test_one_class_for_a_variant_has_the_goals_of_its_base_and_can_be_tested_for_vacuity(tmp_path):
     (file := tmp_path / "one_class.py").write_text(ONE_CLASS, "utf-8")
     (found,) = find_proofs(str(file))

@@ -44,7 +44,6 @@ TWO_BALLOTS = Model(
 )
 
 
-@pytest.mark.costly
 def test_a_cti_is_small_and_real() -> None:
     """Without `promises_kept` an acceptor may have promised what it has not noted."""
     made = check_proof_on_instance(generate_obligations(PAXOS), TWO_BALLOTS)
@@ -100,7 +99,6 @@ def test_the_way_to_the_state_is_shown_if_there_is_one() -> None:
     assert "a property is violated in a reachable state" in text
 
 
-@pytest.mark.costly
 def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
     (proof,) = SINGLE_DECREE
     held_back = replace(proof, candidates=["promises_kept", "votes_recorded"])
@@ -321,7 +319,6 @@ def answer_of(*arguments: str) -> tuple[int, dict[str, Any]]:
     return code, document
 
 
-@pytest.mark.costly
 def test_the_document_has_each_condition_and_each_behaviour(tmp_path: Path) -> None:
     here = str(Path(__file__).parents[1] / "shown.py")
     code, document = answer_of(here)
@@ -358,7 +355,6 @@ def test_the_document_has_each_condition_and_each_behaviour(tmp_path: Path) -> N
         assert len(taken["states"]) == steps + 1
 
 
-@pytest.mark.costly
 def test_the_document_is_the_same_of_one_process_and_of_two() -> None:
     def timeless(document: dict[str, Any]) -> dict[str, Any]:
         for proof in document["proofs"]:
@@ -392,7 +388,6 @@ def test_a_mistake_is_told_as_data() -> None:
     assert by_name["push/top_known"].error is None
 
 
-@pytest.mark.costly
 def test_a_proof_that_cannot_be_laid_out_is_told_beside_the_others(tmp_path: Path) -> None:
     """In text on standard error, in the document among the errors; the others are asked about."""
     file = tmp_path / "mine.py"
@@ -433,7 +428,6 @@ def test_a_trace_of_a_shipped_proof_names_its_class() -> None:
     assert find_protocol(found.source) is found.proof.protocol
 
 
-@pytest.mark.costly
 def test_what_an_action_does_not_touch_is_marked_so() -> None:
     made = check_proof_on_instance(generate_obligations(LOCK), LOCK.instances[0])
     assert made.outcome is InstanceProofVerdict.INDUCTIVE

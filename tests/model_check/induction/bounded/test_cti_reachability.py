@@ -47,7 +47,6 @@ def lengths(conditions: VerificationConditions, model: Model) -> dict[State, int
     return dict(zip(states, levels, strict=True))
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("how", EFFORTS)
 def test_of_every_state_it_is_said_whether_and_how_soon(how: str) -> None:
     """All states that the types allow, or a sample where each is a search of its own."""

@@ -19,7 +19,6 @@ from ballotproof.model_check.ir.nodes import Action
 from .helpers import certify, check, example
 
 
-@pytest.mark.costly
 def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None:
     code, text = certify(tmp_path, "paxos.single_decree")
     assert code == ExitCode.HOLDS, text
@@ -73,7 +72,6 @@ def test_answers_from_the_cache_are_certified_too(
     assert check(tmp_path / "second") == check(tmp_path / "first")
 
 
-@pytest.mark.costly
 def test_several_processes_produce_a_valid_certificate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -62,7 +62,6 @@ def test_the_checker_uses_the_standard_library_and_no_assertions() -> None:
 
 # ------------------------------------------------------------------------------------------ files
 @pytest.mark.critical
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("pattern", ["manifest.json", "*.system.json", "*.certificate.json"])
 @pytest.mark.parametrize("damage", ["delete", "truncate", "one digit", "binary"])
 def test_a_damaged_file_fails_without_a_traceback(pattern: str, damage: str, mutex: Path) -> None:

@@ -67,7 +67,6 @@ def mutex(original, tmp_path):
     return shutil.copytree(original, tmp_path / "copy")
 
 
-@pytest.mark.costly
 def test_the_class_its_source_and_what_is_not_proved_are_named(tmp_path):
     file = tmp_path / "two_classes.py"
     file.write_bytes(TWO_CLASSES.encode())
@@ -133,7 +132,6 @@ def test_no_link_can_be_dropped(original):
         given[title] = refutation
 
 
-@pytest.mark.costly
 def test_every_transition_of_paxos_is_possible_and_linked(tmp_path):
     """A contradictory transition would make its links vacuous."""
     assert certify(tmp_path, "paxos.single_decree")[0] == 0

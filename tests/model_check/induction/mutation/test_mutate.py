@@ -95,7 +95,6 @@ def test_each_mutant_of_a_poll_has_its_class() -> None:
     ]
 
 
-@pytest.mark.costly
 def test_each_mutant_of_two_phase_commit_has_its_class() -> None:
     assert rows("commit.two_phase") == [
         (MutationKind.INITIAL, "init", K, "agreement", 2),
@@ -143,7 +142,6 @@ def test_what_is_reported_is_the_line_that_was_changed() -> None:
     assert mutants[7].source_line == "self.sent.add(Prepared(r))"
 
 
-@pytest.mark.costly
 def test_mutants_differ_from_the_proof_and_from_each_other() -> None:
     for target in (POLL, "commit.two_phase", "paxos.single_decree", "raft.election"):
         c = conditions(target)
@@ -380,7 +378,6 @@ def mutate(*arguments: str) -> Result:
     return CliRunner().invoke(main, ["mutate", *arguments])
 
 
-@pytest.mark.costly
 def test_the_command_says_it_as_json() -> None:
     made = mutate(POLL, "--json", "--no-cache")
     answer = json.loads(made.stdout)
@@ -497,7 +494,6 @@ def test_a_mutant_is_judged_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
     assert before == [file.stat().st_mtime_ns for file in kept if file.suffix == ".json"]
 
 
-@pytest.mark.costly
 def test_a_law_that_the_protocol_states_is_needed() -> None:
     """Quorums of Flexible Paxos that do not cross; what is said of other sorts still holds."""
     c = conditions("paxos.flexible")
@@ -509,7 +505,6 @@ def test_a_law_that_the_protocol_states_is_needed() -> None:
 
 
 # ------------------------------------------------------------------------------- short cuts
-@pytest.mark.costly
 def test_what_follows_from_other_claims_is_a_step_of_the_proof_only() -> None:
     """Without it the invariant is as strong; no instance has a step that breaks it."""
     (found,) = find_proofs("paxos.single_decree")

@@ -154,7 +154,6 @@ def test_an_inherited_invariant_has_no_obligations_and_proves_the_step() -> None
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("protocol", "unproved"),
     [

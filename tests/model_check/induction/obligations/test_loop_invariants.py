@@ -39,7 +39,6 @@ def test_true_invariants_prove_the_protocol():
     assert list_open() == set()
 
 
-@pytest.mark.sampled(2, "false")
 @pytest.mark.parametrize(
     "edit",
     [
@@ -63,7 +62,6 @@ def test_an_invariant_that_fails_leaves_an_obligation_open(edit):
     assert DEFINED in list_open(edit)
 
 
-@pytest.mark.sampled(1, "break")
 @pytest.mark.parametrize("exit_", ["break", "return"])
 def test_a_round_that_leaves_the_loop_is_followed(exit_):
     """It need not restore the invariant, but what it does must keep the lemmas."""
@@ -75,7 +73,6 @@ def test_a_round_that_leaves_the_loop_is_followed(exit_):
     assert list_open((first, leave.format(0) + first)) == {POSITIVE}
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("old", "lost"), [(OUTPUTS, POSITIVE), (GAIN, "request/no_debt")])
 def test_nothing_but_the_invariant_is_known_after_the_loop(old, lost):
     assert list_open((old, "return True")) == {lost}
@@ -93,7 +90,6 @@ def test_an_outer_loop_cannot_share_the_values_of_an_inner_one():
     assert list_open(*edits) == {DEFINED, POSITIVE, "request/no_debt"}
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("old", "new", "said"),
     [

@@ -148,7 +148,6 @@ def open_premises(found: FoundProof) -> list[str]:
     return [r.name.replace("completes_", "") for r in made.unproved]
 
 
-@pytest.mark.sampled(3, "a parameter", "pending at first")
 @pytest.mark.parametrize("name", CORRECT)
 def test_a_correct_ranking_is_proved(name: str, tmp_path: Path) -> None:
     found = load_proof(tmp_path, CORRECT[name])
@@ -163,7 +162,6 @@ def test_a_correct_ranking_is_proved(name: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2, "one node gains what another loses")
 @pytest.mark.parametrize("name", NOT_LIVE)
 def test_a_protocol_that_is_not_live_is_not_proved(name: str, tmp_path: Path) -> None:
     slots, premise = NOT_LIVE[name]
@@ -173,7 +171,6 @@ def test_a_protocol_that_is_not_live_is_not_proved(name: str, tmp_path: Path) ->
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", WRONG_RANKINGS)
 def test_a_wrong_ranking_is_not_proved(name: str, tmp_path: Path) -> None:
     slots, premise = WRONG_RANKINGS[name]
@@ -196,7 +193,6 @@ def test_a_premise_that_never_holds_is_vacuous(tmp_path: Path) -> None:
     assert (made.code, made.witnesses.untriggered) == (ExitCode.VACUOUS, ("completes",))
 
 
-@pytest.mark.sampled(10)
 @pytest.mark.parametrize(
     ("slots", "said"),
     [
@@ -330,7 +326,7 @@ def random_slots(chance: random.Random) -> dict[str, str]:
     return base
 
 
-@pytest.mark.nightly_cases("many")
+@pytest.mark.nightly("many")
 @pytest.mark.parametrize(
     "seeds", [range(12), pytest.param(range(12, 250), marks=pytest.mark.slow)], ids=["few", "many"]
 )

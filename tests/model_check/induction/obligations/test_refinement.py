@@ -185,7 +185,6 @@ def test_a_mapping_that_the_proof_does_not_name_is_not_claimed() -> None:
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("protocol", "unproved"),
     [

@@ -86,7 +86,6 @@ class Candidates(Cluster[Candidate]):
         )
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("mapping", "left"), [("several", []), ("single", ["request/single_step"])]
 )

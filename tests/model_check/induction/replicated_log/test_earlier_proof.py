@@ -135,7 +135,6 @@ def test_an_unsafe_variant_is_not_proved_from_its_base_or_its_safe_twin(prove_ed
         prove_edit("raft_noop", head, head + rule)
 
 
-@pytest.mark.costly
 def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch, tmp_path):
     shares = []
 

@@ -75,7 +75,6 @@ def plan_for(name):
     return runs.PLAN if name in ("mongodb", "lab_raft_4") else FEW_RUNS
 
 
-@pytest.mark.sampled(1, "viewstamped")
 @pytest.mark.parametrize("name", GUESSES)
 def test_the_meaning_of_the_fields_is_guessed(name, monkeypatch, tmp_path):
     monkeypatch.setattr(runs, "PLAN", plan_for(name))
@@ -83,7 +82,6 @@ def test_the_meaning_of_the_fields_is_guessed(name, monkeypatch, tmp_path):
     assert {x: guess[x].replace("self.nodes[s].", "") for x in GUESSES[name]} == GUESSES[name]
 
 
-@pytest.mark.costly
 def test_the_ballot_of_a_vote_is_not_taken_for_the_promise(monkeypatch, tmp_path):
     monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
     promise, vote = (
@@ -93,7 +91,6 @@ def test_the_ballot_of_a_vote_is_not_taken_for_the_promise(monkeypatch, tmp_path
     assert ".max_ballot" in describe_guess(guess_history(start)).meaning["has_promised(s, t)"]
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("name", "lemmas"),
     [
@@ -111,7 +108,6 @@ def test_a_style_gets_its_lemmas(name, lemmas, monkeypatch, tmp_path):
     assert (draft.broken, lemmas - {x.name for x in draft.candidates}) == (None, set())
 
 
-@pytest.mark.costly
 def test_a_whole_log_with_pairs_as_ballots_is_not_taken_for_slots(monkeypatch, tmp_path):
     monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
     start = start_of(copy("paper_omnipaxos", tmp_path))
@@ -119,7 +115,6 @@ def test_a_whole_log_with_pairs_as_ballots_is_not_taken_for_slots(monkeypatch, t
     assert "needs terms of type int" in explain_other_argument(start)[0]
 
 
-@pytest.mark.costly
 def test_an_equation_that_has_failed_hides_no_lemma_in_a_narrower_scope(monkeypatch, tmp_path):
     """Among three servers, a leader has its quorum as soon as it hears of a better log."""
     monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
@@ -135,14 +130,12 @@ def test_an_equation_that_has_failed_hides_no_lemma_in_a_narrower_scope(monkeypa
     assert covers_best(["node_discovery_best_epoch_is_stamp"])
 
 
-@pytest.mark.costly
 def test_a_commit_index_may_fall(tmp_path):
     """This protocol takes many steps to commit, so it needs all runs."""
     guess = describe_guess(guess_history(start_of(copy("raft_tla", tmp_path)))).meaning
     assert guess["commit_of(s)"] == "self.nodes[s].commitIndex"
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("name", LEMMAS)
 def test_the_lemmas_of_the_argument_are_candidates(name, monkeypatch, tmp_path):
     monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
@@ -153,7 +146,6 @@ def test_the_lemmas_of_the_argument_are_candidates(name, monkeypatch, tmp_path):
     assert (draft.broken, LEMMAS[name] - found) == (None, set())
 
 
-@pytest.mark.sampled(1, "viewstamped")
 @pytest.mark.parametrize(
     ("name", "of_leaders", "election", "commit"),
     [

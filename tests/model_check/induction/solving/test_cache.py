@@ -147,7 +147,6 @@ NEGATIVE = {"up/never_negative", "down/never_negative"}
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(6)
 @pytest.mark.parametrize(
     ("old", "new", "again", "unproved"),
     [

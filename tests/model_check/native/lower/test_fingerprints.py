@@ -94,7 +94,6 @@ def explored(
 
 
 # --------------------------------------------------------------------------------- the function
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("code", [InterpretedProgram, CompiledProgram, CHECKED])
 @pytest.mark.parametrize("bits", [128, 100, 8])
 def test_the_program_and_python_make_the_same_marks(
@@ -142,7 +141,6 @@ def test_the_program_and_python_make_the_same_marks(
             assert made.function("hash_stored_state")(stored, 1, factors) == hashed
 
 
-@pytest.mark.costly
 def test_as_many_keys_share_a_mark_as_chance_has_it(monkeypatch: pytest.MonkeyPatch) -> None:
     """Over draws, for keys that differ as little as keys can: one draw in 2^8."""
     monkeypatch.setattr(fingerprints, "BITS", 8)
@@ -159,7 +157,6 @@ def test_as_many_keys_share_a_mark_as_chance_has_it(monkeypatch: pytest.MonkeyPa
 
 
 # ------------------------------------------------------------------------- as if states were kept
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always", "in_small_steps")
 @pytest.mark.parametrize("threads", [1, 3])
 @pytest.mark.parametrize("model", [FIVE, PAXOS], ids=lambda m: m.name)
@@ -171,7 +168,6 @@ def test_the_figures_are_those_of_a_search_with_states(model: Any, threads: int)
     assert figures(found) == figures(explored(model, threads, seed=None))
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always", "in_small_steps")
 @pytest.mark.parametrize("threads", [1, 2])
 def test_with_every_access_to_memory_checked(threads: int) -> None:
@@ -185,7 +181,6 @@ def test_orbits() -> None:
     assert (found.states, found.depth, found.transitions) == (443, 17, 2_577)
 
 
-@pytest.mark.sampled(1, "2")
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("threads", [1, 2])
 def test_states_beyond_a_constraint(threads: int) -> None:
@@ -197,7 +192,6 @@ def test_states_beyond_a_constraint(threads: int) -> None:
     assert figures(found) == figures(whole)
 
 
-@pytest.mark.sampled(1, "0")
 @pytest.mark.usefixtures("always", "in_small_steps")
 @pytest.mark.parametrize("first", range(0, 16, 8))
 def test_random_specifications_agree_with_the_interpreter(first: int) -> None:
@@ -208,7 +202,6 @@ def test_random_specifications_agree_with_the_interpreter(first: int) -> None:
                 agree(model, Limits(states=200), InterpretedProgram, selected, resources)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
@@ -230,7 +223,6 @@ BROKEN = (
 )
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always", "in_small_steps")
 @pytest.mark.parametrize("symmetric", [False, True])
 @pytest.mark.parametrize("identity", BROKEN)
@@ -283,7 +275,6 @@ def test_states_that_are_no_longer_are_kept() -> None:
 
 
 # ------------------------------------------------------------------------- when states are omitted
-@pytest.mark.sampled(2)
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("bits", [8, 10, 12])
 def test_with_few_bits_states_are_omitted(bits: int, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -318,7 +309,6 @@ def test_no_more_searches_omit_a_state_than_the_formula_says(
     } == {below}
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("always")
 @pytest.mark.parametrize("bits", [7, 11])
 @pytest.mark.parametrize("identity", BROKEN)
@@ -365,7 +355,6 @@ def run(*arguments: str) -> tuple[int, str]:
 LARGE = ("check", "raft.election/3-servers-1-term-1-restart", "--engine", "native")
 
 
-@pytest.mark.costly
 @pytest.mark.usefixtures("always", "in_small_steps")
 @pytest.mark.parametrize("threads", [1, 3])
 def test_marks_of_64_bits(threads: int) -> None:

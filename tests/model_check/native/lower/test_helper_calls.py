@@ -61,7 +61,6 @@ def test_a_billion_calls_are_thirty_functions():
     assert "area_inserted_1(" in text
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(5))
 def test_all_helpers_are_functions_and_all_lists_in_memory(seed, monkeypatch):
     with loaded(from_seed(seed).text) as (model,):

@@ -117,7 +117,6 @@ def load(protocol, sizes):
     return Interpreter(read(protocol, model), model)
 
 
-@pytest.mark.sampled(6, "11", "12", "8")
 @pytest.mark.parametrize("seed", range(1, 13))
 def test_random_specifications_agree(seed):
     compare(seed, states=40, expanded=seed % 3 == 0)

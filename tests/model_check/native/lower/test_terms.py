@@ -94,7 +94,6 @@ class Builder:
                 return t.equal(a, b), f"({left} == {right})"
 
 
-@pytest.mark.sampled(37)
 @pytest.mark.parametrize("seed", range(300))
 def test_a_simplified_term_has_the_same_value(seed: int) -> None:
     builder = Builder(seed)

@@ -255,7 +255,6 @@ def statements(chance, depth, in_loop):
             yield from ("    " + x for x in ["n = n + 1", *statements(chance, depth - 1, True)])
 
 
-@pytest.mark.sampled(1, "False-0")
 @pytest.mark.parametrize("tier", object_code.Tier)
 @pytest.mark.parametrize("checked", [False, True])
 def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:

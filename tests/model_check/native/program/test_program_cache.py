@@ -127,7 +127,6 @@ def figures(found: Exploration) -> tuple[Any, ...]:
     return found.states, found.transitions, found.depth, found.actions, found.levels
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("model", [PAXOS, RAFT, DOUBLING], ids=["paxos", "raft", "doubling"])
 def test_what_is_kept_searches_as_what_was_made(tmp_path: Path, count: Count, model: Model) -> None:
     alone = searched(model, None)

@@ -31,7 +31,6 @@ def test_bits_count_as_read_unless_a_mask_plainly_hides_them(use, bits):
     assert read == (bits and {"ld(st, s)": bits})
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("model", [PAXOS, TWO_PHASE], ids=["paxos", "two-phase"])
 def test_of_any_states_and_steps(model, monkeypatch):
     """Each differs in one bit from one of which all held, as a key without that bit would not."""

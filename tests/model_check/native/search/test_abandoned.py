@@ -68,7 +68,6 @@ def require_reports(model, threads, stops):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.usefixtures("rewritten")
 def test_a_model_in_python(threads, monkeypatch, sample):

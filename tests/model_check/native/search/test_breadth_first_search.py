@@ -261,7 +261,6 @@ def test_a_mistake_is_reported_with_the_behaviour_that_leads_to_it() -> None:
     assert len(caught.value.path.steps) == 3
 
 
-@pytest.mark.costly
 def test_memory_grows_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(store, "STATES", 64)
     model = Model(name="5", protocol=TwoPhase, sizes={ResourceManager: 5})

@@ -82,7 +82,6 @@ def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(program_search, "BOX", 1)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("in_small_steps")
 @pytest.mark.parametrize("model", [FIVE, PAXOS], ids=lambda m: m.name)
 @pytest.mark.parametrize("threads", [(1, 3), (3, 2), (2, 2)])
@@ -128,7 +127,6 @@ def test_a_directory_is_for_one_search(tmp_path: Path) -> None:
             explored(other, replace(resources, resume=True))
 
 
-@pytest.mark.sampled(11)
 @pytest.mark.parametrize("ending", ["json", "keys", "parents", "tail"])
 @pytest.mark.parametrize("how", ["cut", "changed", "gone"])
 def test_a_damaged_file_is_noticed(ending: str, how: str, tmp_path: Path) -> None:
@@ -225,7 +223,6 @@ def gone_on(folder: Path, threads: int, patch: pytest.MonkeyPatch, operations: i
     return done
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.filterwarnings(
     "ignore:unclosed file", "ignore::pytest.PytestUnraisableExceptionWarning"
 )
@@ -246,7 +243,6 @@ def test_killed_at_each_operation_of_the_last_ones(
         assert list(folder.iterdir()) == []
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.filterwarnings(
     "ignore:unclosed file", "ignore::pytest.PytestUnraisableExceptionWarning"
 )

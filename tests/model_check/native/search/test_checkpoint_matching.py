@@ -188,7 +188,6 @@ def changed(patch: pytest.MonkeyPatch, change: Callable[[str], str]) -> None:
     patch.setattr(program_cache, "build_program", otherwise)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("change", "wrote", "symmetric"),
     [
@@ -213,7 +212,6 @@ def test_it_goes_on_with_another_program_of_the_same(
     assert figures(explored(FIVE, resources, symmetric=symmetric)) == figures(whole)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("held", "searched"), [(1_000, 1), (1_000, 1_000_000), (None, 500)])
 def test_however_much_is_searched_anew(
     held: int | None, searched: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -229,7 +227,6 @@ def test_however_much_is_searched_anew(
     assert figures(explored(FIVE, resources)) == figures(whole)
 
 
-@pytest.mark.sampled(5, "Further-of_another_release-1000000")
 @pytest.mark.parametrize(
     ("other", "wrote", "searched"),
     [

@@ -58,7 +58,6 @@ def filled(size, keys, parents, *, compiled=True):
     return code, made, memories
 
 
-@pytest.mark.sampled(10)
 @pytest.mark.parametrize("compiled", [False, True, "without BMI2"])
 @pytest.mark.parametrize("size", [1, 7, 8, 14, 21])
 def test_any_keys_come_back_and_no_others_are_known(size, compiled, monkeypatch):
@@ -98,7 +97,6 @@ def test_pages_that_are_given_back_hold_nothing_that_is_needed(monkeypatch):
     assert memories[0][made.count] == memories[1][made.count] == made.count
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [1, 3])
 def test_searches_agree_with_the_interpreter(threads, at_once, monkeypatch):
     monkeypatch.setattr(program_search, "STATES_TO_DIVIDE", 100)

@@ -104,7 +104,6 @@ SOUND = (
 )
 
 
-@pytest.mark.sampled(1, "paxos.single_decree/3-acceptors-2-ballots")
 @pytest.mark.parametrize("identity", SOUND)
 def test_one_two_and_four_workers(fake: FakeRay, identity: str) -> None:
     alone = figures(searched(identity, None))
@@ -124,7 +123,6 @@ def test_the_shortest_counterexample(fake: FakeRay, workers: int) -> None:
         assert shortest(found) == shortest(alone) != []
 
 
-@pytest.mark.costly
 def test_symmetry(fake: FakeRay) -> None:
     alone = figures(searched(SOUND[0], None, symmetric=True))
     assert figures(searched(SOUND[0], ClusterOptions(3, box=64), symmetric=True)) == alone
@@ -160,7 +158,6 @@ def test_workers_that_are_lost_for_ever(fake: FakeRay) -> None:
     assert len(fake.actors) == 2 * 4
 
 
-@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     ("died_of", "why", "by"),
     [

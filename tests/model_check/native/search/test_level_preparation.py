@@ -65,7 +65,6 @@ def swept(monkeypatch):
     return past
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [1, 3])
 def test_a_step_that_leads_back_brings_all_states_back(threads, swept):
     model = Model(name="m", protocol=Gathering, sizes={Node: 8})
@@ -75,7 +74,6 @@ def test_a_step_that_leads_back_brings_all_states_back(threads, swept):
         assert sum([x for x in swept if x][-threads:]) == 256 - 8 - 1
 
 
-@pytest.mark.sampled(2, "2-700")
 @pytest.mark.parametrize(("threads", "held"), [(1, 1 << 30), (2, 1 << 30), (2, 700)])
 def test_with_checkpoints_and_disk(threads, held, request, tmp_path, monkeypatch):
     whole = figures(explored(PAXOS))
@@ -158,7 +156,6 @@ def test_groups_find_what_single_states_do(claims, monkeypatch):
     assert found[0] == found[1] == found[2]
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("threads", [1, 2])
 def test_code_that_is_not_tuned_stops_at_the_same_state(threads, swept):
     def plain(text):

@@ -32,7 +32,6 @@ def searched(most=None, **resources):
     )
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("before", "after"), [(None, None), (3, 2), (2, 1), (2, 3)])
 def test_a_checkpoint_keeps_them(before, after, tmp_path):
     searched(4_000, threads=before, checkpoint=tmp_path)
@@ -41,7 +40,6 @@ def test_a_checkpoint_keeps_them(before, after, tmp_path):
     assert figures(resumed) == figures(searched(threads=1))
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("share", "parities", "threads"), [(0.02, 0, 3), (0.5, 1, 2), (1, 1, 4)])
 def test_any_bits_will_do(share, parities, threads, monkeypatch):
     def drawn(keys, *_):

@@ -72,7 +72,6 @@ def explored(bad, resources, depth=None):
     )
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("held", [store.MOST_HELD, 2], ids=["memory", "disk"])
 def test_one_thread_meets_the_depth_limit_and_another_a_violation(held, tmp_path):
     for lane in range(8):

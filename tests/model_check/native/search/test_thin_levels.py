@@ -38,7 +38,6 @@ class Window(Protocol):
         return self.seen == 300
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("claim", "limits"),
     [

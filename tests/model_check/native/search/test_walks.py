@@ -237,7 +237,6 @@ def by_cpython(source: str) -> InterpretedProgram:
     return InterpretedProgram(source)
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("identity", IDENTITIES)
 def test_walk_by_walk_as_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped_models() if f.identity == identity]

@@ -63,7 +63,6 @@ def test_through_a_checkpoint(threads, symmetric, request, tmp_path):
     assert max(rewritten) > 10
 
 
-@pytest.mark.sampled(2, "2-bytes")
 @pytest.mark.parametrize(("threads", "short_of"), [(1, "numbers"), (2, "numbers"), (2, "bytes")])
 def test_it_starts_once_on_disk_and_in_many_sittings(
     threads, short_of, request, monkeypatch, tmp_path

@@ -62,7 +62,6 @@ def wide(folder, more, hidden="0"):
     return put(folder, WIDE.replace("HIDDEN", hidden), f"INIT Init NEXT Next {more}")
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("reduction", ["SYMMETRY All", "VIEW View CONSTRAINT Within"])
 def test_counts_and_counterexamples(reduction, tmp_path):
     for checks in ("INVARIANT Safe", "PROPERTY Slow"):
@@ -74,7 +73,6 @@ def test_counts_and_counterexamples(reduction, tmp_path):
         assert max(counts) >= 64
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [1, 3])
 @pytest.mark.parametrize("more", ["CONSTRAINT Within", "INVARIANT Inv"])
 def test_levels_are_compressed_before_they_are_expanded(more, threads, tmp_path):
@@ -110,7 +108,6 @@ def test_compression_does_not_change_where_batches_end(tmp_path):
     assert len(ends[0]) > 100
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("invariant", ["Reads", "Tests"])
 def test_rivals_are_found_in_a_compressed_store(invariant, tmp_path):
     for hidden, rivals in (("0", []), ("1", [2])):

@@ -48,7 +48,6 @@ def fault(function, op):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize(("configuration", "op", "says"), [
     ("INIT Init NEXT Jumping CHECK_DEADLOCK FALSE", "quotient", r"It.tla:11.*step of Jump"),
     (STEPS + "INVARIANT Deep", "plus", r"It.tla:13.*Deep false\nin the state x = 40 /\\ y = 40"),

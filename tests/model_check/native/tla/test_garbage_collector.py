@@ -82,7 +82,6 @@ def wasteful(folder, more="", steps=3):
     return put(folder, WASTEFUL, f"{given} INVARIANT Small Named {more}")
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("more", ["", "VIEW View", "SYMMETRY All", "SYMMETRY All VIEW View"])
 def test_states_and_counts_are_the_evaluators(more, tmp_path):
     path, states = wasteful(tmp_path, more), "SYMMETRY" not in more
@@ -94,7 +93,6 @@ def test_states_and_counts_are_the_evaluators(more, tmp_path):
         assert sum(freed) > 20
 
 
-@pytest.mark.costly
 def test_freed_blocks_are_reused(tmp_path):
     """The evaluator would hide a stale number that makes the kernel give up on a state."""
     path = wasteful(tmp_path, "SYMMETRY All VIEW View", steps=4)
@@ -129,7 +127,6 @@ def test_states_are_packed_after_a_collection(tmp_path):
     assert (found, levels.called, sum(freed) > 0) == (outcome(path, "interpret"), True, True)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("checks", ["Short", "PROPERTY Ends Spreads"])
 def test_counterexamples_and_liveness(checks, tmp_path):
     model = TlaModel(wasteful(tmp_path, checks))
@@ -138,7 +135,6 @@ def test_counterexamples_and_liveness(checks, tmp_path):
     assert (found, sum(freed) > 0) == (answer(check(model, engine=Engine.INTERPRET)), True)
 
 
-@pytest.mark.costly
 def test_nothing_is_freed_that_only_the_disk_or_a_fingerprint_has(tmp_path):
     model = model_with(tmp_path, "SYMMETRY All INVARIANT Safe")
     expected = answer(natively(model))

@@ -57,7 +57,6 @@ def test_no_entry_is_lost_when_the_table_grows(seed):
         assert all(found[home:place])
 
 
-@pytest.mark.costly
 def test_values_keep_their_numbers_in_a_large_table(kernel):
     count = at.SMALL_TABLE // at.LANES
 
@@ -108,7 +107,6 @@ def test_functions_are_merged_as_by_the_evaluator(fewest, kernel):
     assert found == [*map(kernel.heap.encode, expected), *[at.BAD] * len(undefined)]
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("more", ["", "SYMMETRY All"])
 def test_bags_of_messages_take_less_memory_and_give_the_same_answer(more, tmp_path):
     given = f"CONSTANTS P = {{a, b, c}} INIT Init NEXT Next CHECK_DEADLOCK FALSE {more}"

@@ -3,8 +3,6 @@
 import re
 from unittest.mock import patch
 
-import pytest
-
 from ballotproof.model_check.native.machine import object_code, runtime
 from ballotproof.model_check.native.tla.kernel_parts import NOT_INLINED, PART_OF
 from ballotproof.model_check.native.tla.kernel_source import read_functions
@@ -19,7 +17,6 @@ def test_every_node_has_a_part_and_every_listed_function_exists():
     assert defined >= {*NOT_INLINED}
 
 
-@pytest.mark.costly
 def test_states_of_every_width_share_one_store(tmp_path, monkeypatch):
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
     monkeypatch.setattr(runtime, "PATIENCE_S", 1.0)

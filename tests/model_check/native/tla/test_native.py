@@ -140,7 +140,6 @@ def test_random_expressions(tmp_path, sample):
     assert sum(values_agree(seed, tmp_path) for seed in seeds) > len(seeds) / 2
 
 
-@pytest.mark.sampled(3, "9")
 @pytest.mark.parametrize("seed", range(12))
 def test_random_claims_about_the_long_run(seed, tmp_path):
     path = put(tmp_path, *of_behaviours(seed))
@@ -229,7 +228,6 @@ All == Permutations(P)
 View == <<knows, last>>"""
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("more", ["SYMMETRY All", "VIEW View", "SYMMETRY All VIEW View"])
 def test_symmetry_and_views(more, tmp_path):
     path = put(tmp_path, GOSSIP, f"CONSTANT P = {{a, b, c}} INIT Init NEXT Next {more}")
@@ -237,7 +235,6 @@ def test_symmetry_and_views(more, tmp_path):
     assert checked(path, "native")[1].fallback.calls == 0
 
 
-@pytest.mark.sampled(9)
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 @pytest.mark.parametrize(("claim", "doubted", "verdict"), [
     (r"x \in SUBSET P", False, "Holds"),
@@ -284,7 +281,6 @@ Inv == {claim}"""
     return put(folder, module, "INIT Init NEXT Next INVARIANT Inv CONSTANT stale = 1")
 
 
-@pytest.mark.sampled(19)
 @pytest.mark.parametrize("engine", ["interpret", "native"])
 @pytest.mark.parametrize("claim", [
     "TRUE = 1", "yes = one", "yes + 1 = 2", "yes > 0", r"one /\ yes", r"\A i \in <<one>> : yes",

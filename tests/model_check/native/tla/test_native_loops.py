@@ -49,7 +49,6 @@ def test_a_bag_of_messages(tmp_path):
     assert found == outcome(path, "interpret", limits=Limits(depth=5))
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(5))
 def test_random_modules(seed, tmp_path):
     module, given = of_processes(seed)

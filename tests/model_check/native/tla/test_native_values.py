@@ -79,7 +79,6 @@ def apply(kernel, op, *arguments):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "2")
 @pytest.mark.parametrize("seed", range(3))
 def test_inferred_types_hide_no_clash(seed, kernel):
     """The kernel may leave more to the evaluator than it must, but not values of one type."""
@@ -188,7 +187,6 @@ def draw_orbits(kernel, seed, count):
         yield frozenset(kernel.encode(tuple(map(permute, state))) for permute in permuters)
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("vectors", [1, 1000])
 @pytest.mark.parametrize("seed", range(2))
 def test_all_images_of_a_state_have_one_of_them_as_their_key(seed, vectors, kernel):
@@ -239,7 +237,6 @@ def draw_except(random):
     return f"[f EXCEPT {', '.join(clauses)}]"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(4))
 def test_clauses_of_except_are_applied_in_order(seed, tmp_path):
     random = Random(seed)

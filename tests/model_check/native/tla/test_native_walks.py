@@ -37,7 +37,6 @@ def coverage(evidence):
     return evidence.states, evidence.outside, [action.enabled_in for action in evidence.actions]
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize("more", ["", "CONSTRAINT Within", "ACTION_CONSTRAINT Allowed"])
 def test_enough_walks_visit_exactly_the_reachable_states(more, tmp_path):
     model = model_with(tmp_path, f"{more} INVARIANT Safe")
@@ -106,7 +105,6 @@ def test_threads_take_the_same_walks(tmp_path):
     assert found[0] == found[1]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(6))
 def test_walks_reach_the_second_level_of_random_modules(seed, tmp_path):
     """Every step of the evaluator can be drawn, and no other."""
@@ -171,7 +169,6 @@ def test_the_command_runs_native_code(tmp_path):
     assert (found.exit_code, "engine native" in found.output) == (14, True)
 
 
-@pytest.mark.sampled(2, "7")
 @pytest.mark.parametrize("seed", range(8))
 def test_walks_find_the_liveness_violations_of_small_models(seed, tmp_path):
     """Long walks cover these graphs. Native code shows the evaluator only walks that violate."""

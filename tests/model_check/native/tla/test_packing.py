@@ -112,7 +112,6 @@ Inv == q[1] = 0"""
 GRID = r"\E i \in DOMAIN x : x[i] < {} /\ x' = [x EXCEPT ![i] = @ + 1]"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("words", "threads"), [(1, 1), (1, 2), (2, 2)])
 def test_threads_add_each_state_once_while_the_table_grows(words, threads, tmp_path):
     path = counter(tmp_path, GRID.format(19), start="x = <<0, 0, 0, 0>>")
@@ -222,7 +221,6 @@ def test_little_memory_is_not_spent_on_threads(tmp_path):
     assert (done.packed.threads, done.result.states) == (2, 1000)
 
 
-@pytest.mark.costly
 def test_packed_states_that_outgrow_their_memory_return_to_the_shared_store(tmp_path):
     module = rf"""EXTENDS Naturals VARIABLE x
 Init == x = <<0, 0, 0>>

@@ -120,7 +120,6 @@ def in_several_runs(model, folder, **resources):
     raise AssertionError
 
 
-@pytest.mark.sampled(1, "PROPERTY Slow-SYMMETRY All VIEW View")
 @pytest.mark.parametrize("reduction", REDUCTIONS)
 @pytest.mark.parametrize("checks", ["INVARIANT Safe", "INVARIANT Unsafe", "PROPERTY Slow"])
 def test_every_store_gives_the_answer_of_the_evaluator(reduction, checks, tmp_path):
@@ -161,7 +160,6 @@ def test_an_error_comes_with_its_behaviour(resources, tmp_path):
     assert [state["count"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["Ends", "Spreads"])
 def test_liveness_is_checked_after_a_resume_and_after_the_disk(name, tmp_path):
     model = model_with(tmp_path, f"PROPERTY {name}")
@@ -311,7 +309,6 @@ Inv == x # 5"""
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("stored", ["tla_checkpoint", "tla_checkpoint_2"])
 def test_a_stored_checkpoint_is_resumed(stored, tmp_path):
     """If this fails, the meaning of a stored state has changed: raise ``saved_tables.FORMAT``, keep
@@ -357,7 +354,6 @@ def test_another_format_is_refused(tmp_path):
         natively(model, checkpoint=tmp_path / "run", resume=True)
 
 
-@pytest.mark.costly
 def test_more_actions_than_fit_into_a_byte(tmp_path):
     numbers = range(300)
     lines = [f"A{i} == x % 3 = {i % 3} /\\ x < 400 /\\ x' = x + {300 - i}" for i in numbers]

@@ -96,7 +96,6 @@ def test_sets_stay_whole_without_codes_or_room():
     assert [*map(heap.encode, sets)] == numbers
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("more", ["", "SYMMETRY All"])
 def test_sets_of_messages_take_less_memory_and_give_the_same_answer(more, tmp_path):
     path = put(tmp_path, MESSAGES, f"{GIVEN} {more}")
@@ -114,7 +113,6 @@ def test_sets_of_messages_take_less_memory_and_give_the_same_answer(more, tmp_pa
     assert compressed.kernel.words[at.HEAP_USED] < plain.kernel.words[at.HEAP_USED] - 1000
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("small_heap", [0, 4000])
 def test_the_counterexample_is_the_evaluators(small_heap, tmp_path):
     model = TlaModel(put(tmp_path, MESSAGES, f"{GIVEN} Few"))
@@ -123,7 +121,6 @@ def test_the_counterexample_is_the_evaluators(small_heap, tmp_path):
     assert found == answer(check(model, engine=Engine.INTERPRET))
 
 
-@pytest.mark.costly
 def test_checkpoints_fingerprints_and_the_disk(tmp_path):
     model = model_with(tmp_path, "SYMMETRY All INVARIANT Safe")
     expected = answer(natively(model))

@@ -67,7 +67,6 @@ def verdicts(folder, choice=PLAIN, guard="TRUE", more=""):
         yield reduced, check(TlaModel(put(folder, module, given)), engine=Engine.INTERPRET)
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("choice", CHOICES)
 def test_a_violation_is_found_wherever_the_choice_is(choice, tmp_path):
     for reduced, whole in verdicts(tmp_path, choice, more="CONSTRAINT Within INVARIANT Inv"):

@@ -35,7 +35,6 @@ def results(path, depth, **settings):
     return getattr(verdict, "why", None), found.levels, found.outside, found.actions
 
 
-@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "more", ["", "ACTION_CONSTRAINT Level", "INVARIANT Small", "PROPERTY Steps"]
 )
@@ -49,7 +48,6 @@ def test_counts_at_limits_and_violations(more, limits, tmp_path):
     )
 
 
-@pytest.mark.costly
 def test_few_rounds_build_the_whole_graph(tmp_path):
     path = put(
         tmp_path,
@@ -66,7 +64,6 @@ def test_few_rounds_build_the_whole_graph(tmp_path):
     assert found == outcome(path, "interpret")
 
 
-@pytest.mark.sampled(1, "3")
 @pytest.mark.parametrize("seed", range(4))
 def test_random_modules(seed, tmp_path):
     for draw, limits in ((of_values, Limits(depth=4)), (of_behaviours, Limits())):

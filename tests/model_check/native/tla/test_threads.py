@@ -66,7 +66,6 @@ Steps == [][x' # 300]_x
 Returns == []<>(x = 10)"""
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize(("more", "broken"), [
     ("INVARIANT Inv Start", {"Inv", "Start"}),
     ("CONSTRAINT Within INVARIANT Inv Start", {"Inv", "Start"}),

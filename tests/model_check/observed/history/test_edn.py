@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -66,7 +65,6 @@ def elements(draw: st.DrawFn, depth: int = 3) -> tuple[Value, str]:
     return values, f"[{text}]" if kind == "vector" else f"({text})"
 
 
-@pytest.mark.costly
 @settings(max_examples=40)
 @given(st.lists(elements(), max_size=4), st.booleans(), BLANKS)
 def test_what_is_written_is_read(found: list[tuple[Value, str]], listed: bool, blank: str) -> None:

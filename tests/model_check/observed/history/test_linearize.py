@@ -98,7 +98,6 @@ def histories(draw: st.DrawFn, shared: SharedObject, most: int = 6) -> History:
 OBJECTS = pytest.mark.parametrize("shared", [REGISTER, KEY_VALUE, QUEUE], ids=lambda s: s.name)
 
 
-@pytest.mark.sampled(1)
 @OBJECTS
 @given(data=st.data())
 def test_verdicts_are_those_of_the_definition(shared: SharedObject, data: st.DataObject) -> None:

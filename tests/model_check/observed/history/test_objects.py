@@ -148,7 +148,6 @@ WORKLOADS: dict[str, tuple[SharedObject, Workload]] = {
 }
 
 
-@pytest.mark.sampled(7, "set")
 @pytest.mark.parametrize("name", WORKLOADS)
 def test_verdicts_are_those_of_brute_force(name: str) -> None:
     shared, use = WORKLOADS[name]

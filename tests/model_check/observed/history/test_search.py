@@ -32,7 +32,6 @@ def possible(history: History, shared: SharedObject) -> bool:
     return search_all_linearizations(history, shared, lambda: None).complete
 
 
-@pytest.mark.sampled(3)
 @pytest.mark.parametrize("values", [2, 5, 1000])
 @pytest.mark.parametrize(
     ("shared", "texts"),

@@ -30,7 +30,6 @@ def conform(folder: Path, *traces: list[dict[str, Any]]) -> tuple[int, str]:
     return result.exit_code, result.output
 
 
-@pytest.mark.sampled(1, "2")
 @pytest.mark.parametrize("seed", ["1", "2"])
 def test_correct_runs_are_accepted(tmp_path: Path, seed: str) -> None:
     code, output = conform(tmp_path, recorded(seed))
@@ -39,7 +38,6 @@ def test_correct_runs_are_accepted(tmp_path: Path, seed: str) -> None:
         assert int(output.partition(f"  {action}\n")[0].split()[-1]) > 0
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("bug", "step"),
     [
@@ -56,7 +54,6 @@ def test_seeded_bugs_are_rejected(tmp_path: Path, bug: str, step: str) -> None:
     assert f" in order)\n    {step} " in output
 
 
-@pytest.mark.costly
 def test_a_file_for_each_server_and_one_missing(tmp_path: Path) -> None:
     trace = recorded("1")
     files = [[x for x in trace if x["event"]["nid"] == nid] for nid in "12345"]
@@ -106,7 +103,6 @@ def test_both_checkers_accept_the_bootstrap(tmp_path: Path) -> None:
     assert check("\n".join(map(json.dumps, trace)))["ApplyConfChange"] == 21
 
 
-@pytest.mark.costly
 def test_our_own_export_is_accepted(tmp_path: Path) -> None:
     trace = [json.loads(line) for line in simulate_trace(1).text().splitlines()]
     code, output = conform(tmp_path, trace)

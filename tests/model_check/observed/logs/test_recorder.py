@@ -14,7 +14,6 @@ from .test_trace_validation import told
 SCRIPT = Path(__file__).parents[4] / "docs/how_to/record_pysyncobj.py"
 
 
-@pytest.mark.costly
 def test_a_run_of_pysyncobj_is_explained(tmp_path: Path) -> None:
     pytest.importorskip("pysyncobj", reason="PySyncObj is not installed")
     assert len(SCRIPT.read_text(encoding="utf-8").splitlines()) < 60

@@ -301,7 +301,6 @@ def test_a_wrong_command_in_the_first_copy_of_an_entry(tmp_path: Path, copy_of: 
     assert f"trace.ndjson:{place + 1}: this cannot be explained" in output
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(4))
 def test_logs_of_raft(tmp_path: Path, seed: int) -> None:
     """Those of simulated runs are explained; a commit that a server did not tell is noticed at its

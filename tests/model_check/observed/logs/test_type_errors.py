@@ -9,8 +9,6 @@ from __future__ import annotations
 import random
 from itertools import islice
 
-import pytest
-
 from ballotproof.model_check.discovery.discover import shipped_models
 from ballotproof.model_check.observed.logs.json_values import encode_value
 from ballotproof.model_check.observed.logs.read import LogLine
@@ -30,7 +28,6 @@ def told(search: LogLineMatcher, state: Snapshot) -> LogLine:
         )
 
 
-@pytest.mark.costly
 def test_states_and_steps_of_every_protocol_are_accepted() -> None:
     choice = random.Random(SEED)
     models = {found.model.protocol: found.model for found in reversed(shipped_models())}

@@ -51,14 +51,12 @@ def sample_order(model):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "Skips")
 @pytest.mark.parametrize("node", [v.Skips, v.Repeats, v.Backwards, v.AnyOrder, v.GoesBack])
 def test_a_wrong_order_is_refuted_and_not_proved(node):
     assert sample_order(model_of(node)).violation.name == "applies_in_order"
     assert not is_order_proved(model_of(node))
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("base", [raft, multi_paxos, raft_members_snapshots])
 def test_the_bases_have_order_and_validity_for_every_size(base):
     assert plan_clauses(base.MODELS[0]) == (("validity",), ORDER, {})
@@ -66,14 +64,12 @@ def test_the_bases_have_order_and_validity_for_every_size(base):
     assert is_proved(base.MODELS[0], "validity")
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("node", "expected"), [(v.Resumes, True), (v.OwnSnapshots, False)])
 def test_a_state_machine_may_resume_or_be_transferred(node, expected):
     assert sample_order(model_of(node)) is None
     assert is_order_proved(model_of(node)) is expected
 
 
-@pytest.mark.costly
 def test_the_monitor_changes_no_step_of_a_correct_protocol():
     model = raft.MODELS[0]
     assert (
@@ -90,7 +86,6 @@ def test_code_that_can_make_a_command_gets_a_monitor():
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "HasFavourite")
 @pytest.mark.parametrize(
     ("node", "constants"),
     [(v.HasFavourite, {"favourite": 1}), (v.Invents, {})],
@@ -101,7 +96,6 @@ def test_induction_proves_no_validity_for_a_command_that_nobody_submitted(node, 
     assert not is_proved(replace(model, constants={**model.constants, **constants}), "validity")
 
 
-@pytest.mark.costly
 def test_the_monitor_of_validity_agrees_with_the_text():
     broken = replace(model_of(v.HasFavourite), constants={"max_ballots": 1, "favourite": 1})
     correct = replace(paxos.MODELS[0], constants={"max_ballots": 1})
@@ -121,7 +115,6 @@ def test_a_redirection_is_no_commit():
     assert (mine.stable, mine.most_down) == (base.stable, 1)
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("node", "missed"),
     [(v.IgnoresReads, "reply to a retried Read"), (v.PromisesFollowerReads, "all reply to")],
@@ -134,7 +127,6 @@ def test_each_kind_of_call_needs_an_answer(node, missed):
     assert missed in search(model_of(node, 1)).lines[1]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("node", [v.ChangesOnce, v.WaitsForCommand])
 def test_a_change_of_membership_needs_no_further_command(node):
     def search(model):

@@ -54,7 +54,6 @@ CHECKS = {
 }
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(("edits", "code", "text"), CHECKS.values(), ids=CHECKS)
 def test_one_declaration_gives_check_every_clause(edits, code, text, tmp_path):
     found, said = run_on(tmp_path, "check", *edits)
@@ -96,7 +95,6 @@ CERTIFICATES = {
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1, "correct")
 @pytest.mark.parametrize(("edits", "clauses", "left_out"), CERTIFICATES.values(), ids=CERTIFICATES)
 def test_a_certificate_covers_each_clause_or_names_it(edits, clauses, left_out, tmp_path, capsys):
     code, said = run_on(tmp_path, "prove", *edits, options=["--certify", "made"])
@@ -119,7 +117,6 @@ class Rotates(Raft):
 """
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize("is_meant", [False, True])
 def test_elections_without_a_fault_warn_unless_they_are_declared(is_meant, tmp_path):
     declared = "    contract = replace(Raft.contract, stable_leader=False)\n" * is_meant

@@ -11,7 +11,7 @@ import pytest
 
 from benchmarks.checking.limits import NODE
 
-pytestmark = [pytest.mark.costly, pytest.mark.skipif(sys.platform == "win32", reason="no fork")]
+pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="no fork")
 
 AS_ON_MACOS = """
 # Libraries choose their code by the platform's name, so they are loaded before it changes.

@@ -74,7 +74,6 @@ WITNESS = """
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(24))
 def test_no_harmless_change_turns_a_refuted_file_green(seed, monkeypatch):
     """The election is unsafe from four nodes on. With a majority it is safe, but stalls."""
@@ -106,7 +105,6 @@ def test_no_harmless_change_turns_a_refuted_file_green(seed, monkeypatch):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("error", "code"), [(TimeoutError, 12), (KeyboardInterrupt, 130), (KeyError, 70)]
 )
@@ -117,7 +115,6 @@ def test_a_run_is_reported_although_its_shortening_stops(monkeypatch, error, cod
     assert (result, "violated" in out) == (code, True), out
 
 
-@pytest.mark.costly
 def test_so_is_a_stall(monkeypatch):
     monkeypatch.setattr("ballotproof.impl.refine.recovery.variants._shorten", raising(TimeoutError))
     assert run("check", write(RELAY), "--effort", "0.3")[0] == 13
@@ -153,7 +150,6 @@ def test_a_process_that_is_killed_has_told_of_its_bug(command, stop, code):
 
 
 @pytest.mark.critical
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "stage", ["sampling", "recovery", "written_models", "larger_searches", "progress"]
 )
@@ -165,7 +161,6 @@ def test_a_fault_in_a_stage_fails_strict_at_each_entry_point(monkeypatch, stage)
         assert [run(x, file, "--strict")[0] for x in ("check", "ci")] == [wanted] * 2
 
 
-@pytest.mark.costly
 def test_a_test_that_cannot_run_is_a_warning_in_every_report():
     text = RELAY.replace("super().request(", "require(len(self.asked) < 9); super().request(")
     file, said = write(text), "the stage `recovery` could not run"
@@ -203,7 +198,6 @@ def test_a_clause_that_no_monitor_fits_is_a_warning():
     assert (code, "the stage `contract` could not run" in out) == (15, True), out
 
 
-@pytest.mark.costly
 def test_verify_samples_on_the_given_nodes():
     deep = (
         ELECTION
@@ -217,7 +211,6 @@ def test_verify_samples_on_the_given_nodes():
         verify(found.model, {nodes: 4})
 
 
-@pytest.mark.costly
 @pytest.mark.parametrize(
     "line",
     [
@@ -240,7 +233,6 @@ def test_a_line_is_unused_only_if_no_model_or_sample_reaches_it(line):
     assert judge(2, "check", "--no-grow", sizes=(2, 3)) == 0
 
 
-@pytest.mark.costly
 def test_a_pass_ends_with_what_it_shows_and_a_failure_with_its_cause():
     _, out = run("check", file := write(SAFE, model(), model(3)))
     assert "The property one_leader holds in every run of" in out
@@ -252,7 +244,6 @@ def test_a_pass_ends_with_what_it_shows_and_a_failure_with_its_cause():
     assert "\n  cause: one_leader is violated. " in out.partition("next: ")[2]
 
 
-@pytest.mark.costly
 def test_the_first_failure_is_written_after_the_verdict():
     file = write(ELECTION, model(), model(1))
     assert run("check", file, "--html", "run.html")[0] == 12
@@ -261,7 +252,6 @@ def test_the_first_failure_is_written_after_the_verdict():
     assert (code, out.index("one_leader violated") < out.index("run.svg")) == (64, True)
 
 
-@pytest.mark.costly
 def test_an_interrupted_comparison_prints_its_finished_parts(monkeypatch):
     monkeypatch.setattr(compare, "_measure_costs", raising(KeyboardInterrupt))
     text = SAFE.replace("Election", "Base") + "class Election(Base): ...\n"
@@ -281,7 +271,7 @@ def test_the_cache_sees_a_file_that_a_memoised_function_has_read():
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("figure8_control", "follower_commit", "open_dict")
+@pytest.mark.nightly("figure8_control", "follower_commit", "open_dict")
 @pytest.mark.parametrize(
     ("command", "name", "code", "said"),
     [
