@@ -80,6 +80,7 @@ class AnnotationTranslator:
     failed_methods: dict[Any, None] = field(default_factory=dict)  # those with an error
     loop_invariants: dict[Any, LoopOfMethod] = field(default_factory=dict)  # only in a proof
     fixes_order: bool = False  # see `read_in_fixed_order`
+    is_partial: bool = False  # see `read_without_refused_statements`
     extensions: Extensions | None = None  # None outside node code, where no record extends another
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name

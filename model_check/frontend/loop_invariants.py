@@ -41,9 +41,8 @@ def translate_arguments(m: MethodContext, loop: ast.For | ast.While, scope: Scop
     result: list[n.Stmt] = []
     for invariant, place in m.declared.annotations.loop_invariants.items():
         if place == (m.method, loop.lineno) and m.is_node_method:
-            nodes = (
-                _find_argument(m, invariant, x, loop, scope) for x in list_argument_names(invariant)
-            )
+            names = [] if m.declared.annotations.is_partial else list_argument_names(invariant)
+            nodes = (_find_argument(m, invariant, x, loop, scope) for x in names)
             inner = scope.fork()
             inner.narrowed.clear()  # a round may change what is known before the loop
             values = tuple(translate_expression(m, locate(x, loop), inner) for x in nodes)

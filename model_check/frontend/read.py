@@ -112,7 +112,8 @@ def read_with_loop_invariants(model: Model) -> n.Spec:
 def read_without_refused_statements(model: Model) -> n.Spec:
     """Translate what is left of a protocol without the statements that :func:`read` refuses. That
     serves only to find further refusals. **Errors** SpecError for an error outside a statement."""
-    return erase_python_sorts(_translate_with_inference(model.protocol, model, is_partial=True)[0])
+    spec, _ = _translate_with_inference(model.protocol, model, is_proof=True, is_partial=True)
+    return erase_python_sorts(spec)
 
 
 def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
@@ -222,6 +223,7 @@ def _translate_with_inference(
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         found.normal_forms, found.fixes_order = normal_forms, fixes_order
+        found.is_partial = is_partial
         found.loop_invariants = loop_invariants_of(protocol) if is_proof else {}
         if is_cluster(protocol):
             found.extensions = extensions_of(protocol)

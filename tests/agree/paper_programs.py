@@ -2,7 +2,8 @@
 
 ``python -m tests.agree.paper_programs FIRST END [ENGINE ...]`` compares them with plain Python, in
 the frame of :mod:`.operand_programs`. With the one engine ``handlers``, it generates handlers of a
-node instead, whose loops have effects and ties. ``<X>`` stands for any production of ``X``.
+node instead, whose loops have effects and ties; with ``invariants``, those loops get invariants.
+``<X>`` stands for any production of ``X``.
 """
 
 # ruff: noqa: E501  # a production stays on one line
@@ -13,22 +14,29 @@ import random
 import re
 import sys
 from collections import Counter
+from collections.abc import Iterable
 from textwrap import indent
 
 from ballotproof.model_check.backends.codec import Codec
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
-from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.obligations.proof_obligations import (
+    VerificationConditions,
+    generate_obligations,
+)
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.model_check.induction.validation.formulas import FormulaValidator
 from ballotproof.model_check.validation.reference import PythonReference
+from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.reflection_cache import caching_reflection
 
 from .operand_engines import ENGINES
 from .operand_programs import check_programs
+from .step_engine import compare_steps
 from .two_engines import compare, loaded
 
 GRAMMAR = {
@@ -163,12 +171,12 @@ GRAMMAR = {
 }  # fmt: skip
 
 NODE = """
-import bisect, functools, heapq, itertools, math, operator, statistics, typing
+import bisect, contextlib, functools, heapq, itertools, math, operator, statistics, typing
 import random
 from collections import Counter, defaultdict, deque
 from dataclasses import replace
 from ballotproof import *
-from ballotproof import Cluster, Node
+from ballotproof import Cluster, Node, loop_invariant
 class Id(TotalOrder): pass
 @record
 class Vote:
@@ -224,6 +232,10 @@ class C(Cluster[N]):
         return all(self.nodes[s].done >= 0 for s in Id)
 MODELS = [Model(name="m", protocol=C, sizes={Id: 3})]
 """
+INVARIANT = """    @loop_invariant(N.run, {0})
+    def keeps_pairs_{0}(self, before: "C", me: Id) -> bool:
+        return self.nodes[me].pairs == before.nodes[me].pairs
+"""
 
 
 def generate(seed: int, text: str = "<PROGRAM>") -> str:
@@ -233,47 +245,78 @@ def generate(seed: int, text: str = "<PROGRAM>") -> str:
     return text
 
 
-def write_node(program: str) -> str:
-    """Return the file with a handler. A helper follows it after ``@``."""
+def write_node(program: str, *, has_invariants: bool = False) -> str:
+    """Return the file with a handler. Helpers follow it after ``@``. With ``has_invariants``, each
+    loop of the handler gets one that says what the loop leaves alone."""
     handler, _, helper = program.replace(";", "\n").replace("\t", "    ").partition("@")
-    return NODE.replace("BODY", indent(handler, " " * 8) + indent(helper, " " * 4))
+    loops = len(re.findall(r"^ *(for|while) ", handler, re.MULTILINE)) if has_invariants else 0
+    invariants = "".join(INVARIANT.format(x + 1) for x in range(loops))
+    text = NODE.replace("MODELS =", f"{invariants}MODELS =")
+    return text.replace("BODY", indent(handler, " " * 8) + indent(helper, " " * 4))
 
 
-def check_handler(program: str) -> str:
-    """Compare the interpreter and the formulas with plain Python, in five states. Return how far
-    the handler is read. **Errors** AssertionError or InternalError for a difference."""
-    with loaded(write_node(program)) as (model,), caching_reflection():
+def check_handler(program: str, *, has_invariants: bool = False) -> str:
+    """Compare the interpreter, the compiled step and the formulas with plain Python, in five
+    states. Return how far the handler is read.
+
+    **Errors** AssertionError or InternalError for a difference.
+    """
+    text = write_node(program, has_invariants=has_invariants)
+    with loaded(text) as (model,), caching_reflection():
         try:
-            read(model.protocol, model)
+            spec = read(model.protocol, model)
         except SpecError:
             return "refused"
-        compare(model)
-        conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
-        (action,) = (x for x in conditions.spec.actions if x.name == "timeout")
-        reference = PythonReference(model, Codec(conditions.spec, model))
-        encoder, execution = QueryEncoder(conditions, EncodingOptions()), Execution(model)
-        validator, defined = FormulaValidator(encoder, reference, random.Random(0)), 0
+        if not has_invariants:
+            system = Interpreter(spec, model)
+            compare(model, lambda *_: system, spec=spec)
+            assert "random." in program or compare_steps(spec, system, 7) >= 5
         try:
-            encoder.action_cases(action)
-            for step in [*execution.steps_of("request", next(iter(execution.initial())))]:
-                validator.load_state(tuple(reference.codec.encode_state(step.state)))
-                undetermined = validator.undetermined
-                validator.check_defining_axioms()
-                validator.undetermined = undetermined
-                if validator.compare_action(action) is not None:
-                    defined += validator._definedness_obligation_holds(action, None)
-        except Unsupported:
-            return "no formula"
-        return f"agrees in {defined} states" + ", and is not evaluable" * bool(
-            validator.undetermined
-        )
+            conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
+        except SpecError as error:
+            if "takes no invariant" not in str(error):
+                raise
+            return "takes no invariant"
+        return _compare_formulas(model, conditions)
+
+
+def _compare_formulas(model: Model, conditions: VerificationConditions) -> str:
+    (action,) = (x for x in conditions.spec.actions if x.name == "timeout")
+    reference = PythonReference(model, Codec(conditions.spec, model))
+    encoder, execution = QueryEncoder(conditions, EncodingOptions()), Execution(model)
+    validator, defined = FormulaValidator(encoder, reference, random.Random(0)), 0
+    try:
+        encoder.action_cases(action)
+        for step in [*execution.steps_of("request", next(iter(execution.initial())))]:
+            validator.load_state(tuple(reference.codec.encode_state(step.state)))
+            undetermined = validator.undetermined
+            validator.check_defining_axioms()
+            validator.undetermined = undetermined
+            if validator.compare_action(action) is not None:
+                defined += validator._definedness_obligation_holds(action, None)
+    except Unsupported:
+        return "no formula"
+    return f"agrees in {defined} states" + ", and is not evaluable" * bool(validator.undetermined)
+
+
+def check_handlers(seeds: Iterable[int], *, has_invariants: bool) -> Counter[str]:
+    """Count the outcomes of the different handlers that some seeds give."""
+    outcomes = Counter[str]()
+    for program in dict.fromkeys(generate(x, "<HANDLER>") for x in seeds):
+        if has_invariants and not re.search(r"(^|;)\t*(for|while) ", program.partition("@")[0]):
+            continue
+        try:
+            outcomes[check_handler(program, has_invariants=has_invariants)] += 1
+        except Exception as error:  # go on, to find all of them
+            outcomes[f"DIFFERS {program!r}: {error!r:.300}"] += 1
+    return outcomes
 
 
 if __name__ == "__main__":
     first, end, *engines = sys.argv[1:]
     seeds = range(int(first), int(end))
-    if engines == ["handlers"]:
-        counts = Counter(map(check_handler, dict.fromkeys(generate(x, "<HANDLER>") for x in seeds)))
+    if engines in (["handlers"], ["invariants"]):
+        counts = check_handlers(seeds, has_invariants=engines == ["invariants"])
     else:
         counts = check_programs(dict.fromkeys(map(generate, seeds)), engines or list(ENGINES))
     sys.stdout.writelines(f"{times} {outcome}\n" for outcome, times in sorted(counts.items()))

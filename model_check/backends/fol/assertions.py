@@ -8,7 +8,7 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, SeqSort
 
-__all__ = ["Problem", "describe_problem", "fail"]
+__all__ = ["Problem", "describe_problem", "fail", "is_loop_invariant"]
 
 
 class Problem(Enum):
@@ -24,6 +24,12 @@ def fail(problem: Problem, span: Span) -> n.Expr:
     """Build an expression that is an error. Its negative index says which problem it stands for."""
     index = n.Literal(~list(Problem).index(problem), INT)
     return n.SeqItem(n.Seq((), SeqSort(BOOL)), index, BOOL, span=span)
+
+
+def is_loop_invariant(e: n.Expr) -> bool:
+    """Return whether a partial expression asserts a loop invariant, whose span it then has."""
+    problems = (Problem.INVARIANT_AT_ENTRY, Problem.INVARIANT_AFTER_ROUND)
+    return describe_problem(e) in (x.value for x in problems)
 
 
 def describe_problem(e: n.Expr) -> str | None:

@@ -21,7 +21,7 @@ from ...ir.sorts import BOOL, BagSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
 from .dependent_loops import rewrite_dependent_loop, rewrite_sorted_loop
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
-from .invariant_rule import cut_loop
+from .invariant_rule import LOOP_STATE, EncodedLoop, Point, cut_loop
 from .lists import match_list_of_order
 from .loop_rewriting import rewrite_loop
 from .loop_updates import LoopUpdates
@@ -78,8 +78,8 @@ class SymbolicActionResult:
     constants: tuple[Term, ...] = ()
     branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
     """For each ``if``: the condition that it is reached, its test, and the source of that."""
-    is_exact: bool = True
-    """False if an invariant stands for a loop, so that there are more steps than Python takes."""
+    loops: tuple[EncodedLoop, ...] = ()
+    """The loops for which an invariant stands. They allow more steps than Python takes."""
 
 
 @dropping_empty_sequences()
@@ -115,7 +115,7 @@ def execute_symbolically(
                 tuple(tests),
                 done.constants,
                 done.branches,
-                done.is_exact,
+                done.loops,
             )
         )
     return found
@@ -146,7 +146,7 @@ class _ExecutionState:
     tests: tuple[Term, ...]
     constants: tuple[Term, ...]
     branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
-    is_exact: bool = True
+    loops: tuple[EncodedLoop, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -183,6 +183,7 @@ class _SymbolicExecutor:
         self.eager_attempts: int | None = None  # None outside an eager attempt
         self.refusals: dict[str, None] = {}
         self.unknown: set[str] = set()  # the locals of refused statements
+        self.open_loops: list[EncodedLoop] = []
 
     def execute_body(
         self, body: Sequence[n.Stmt], run: _ExecutionState
@@ -249,6 +250,8 @@ class _SymbolicExecutor:
         env = run.env
         match s:
             case n.Require():
+                if self.open_loops and s is self.open_loops[-1].cut.stop:
+                    self.open_loops[-1].again = Point(t.conjunction((*run.guard, path)), env)
                 condition = self.ev.evaluate_formula(s.condition, env)
                 self.ev.context.append(((), condition, ()))
                 return replace(run, guard=(*run.guard, t.implies(path, condition)))
@@ -280,7 +283,7 @@ class _SymbolicExecutor:
                     run = self.execute_statement(x, run, t.conjunction((path, when)))
             ends.append(run.env)
         then, orelse = ends
-        if not run.is_exact:  # what follows has only these guards to tell it the result of a loop
+        if run.loops or self.open_loops:  # only these guards tell what follows a loop's result
             self.ev.context.append(((), t.conjunction(run.guard[guards:]), ()))
         names = self.merge_locals(test, then, orelse)
         fields = {f: ite_value(test, then.fields[f], orelse.fields[f]) for f in before.fields}
@@ -321,14 +324,21 @@ class _SymbolicExecutor:
     ) -> _ExecutionState:
         """Execute one arbitrary round. This is never within the variables of another loop, whose
         rounds would share the arbitrary values."""
-        (arbitrary, block), env = cut_loop(s, invariants, run.env.names), run.env
-        for x in arbitrary:
-            name = self.ev.signature.fresh_name("loop")
+        cut, env = cut_loop(s, invariants, run.env.names), run.env
+        for x in (*(x.variable for x in cut.arbitrary), *filter(None, [cut.element])):
+            name = self.ev.signature.fresh_name(LOOP_STATE)
             try:
                 env = env.with_binding(x.name, self.ev.signature.uninterpreted_value(name, x.sort))
             except NoFirstOrderEncodingError as error:
                 self.ev.raise_unsupported(s, str(error))
-        return self.execute_rewritten(block, replace(run, env=env, is_exact=False), path)
+        guard = t.conjunction(run.guard)
+        self.open_loops.append(EncodedLoop(cut, guard, Point(t.conjunction((guard, path)), env)))
+        try:
+            after = self.execute_rewritten(cut.block, replace(run, env=env, loops=()), path)
+        finally:
+            loop = self.open_loops.pop()
+        loop.inner = after.loops
+        return replace(after, loops=(*run.loops, loop))
 
     def execute_first_form(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """An action is executed twice: for its effect, and to collect its obligations. Both must

@@ -18,11 +18,13 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.object_fields import split_object_fields
 from ...ir.sorts import BOOL, INT, SeqSort, SetSort, Sort, TupleSort
 from .assertions import Problem, fail
+from .environment import SymbolicEnvironment
 from .loop_variables import (
     ONE,
     Block,
@@ -35,24 +37,68 @@ from .loop_variables import (
     reads,
     target_of,
 )
+from .terms import Term
 
-__all__ = ["CutLoop", "cut_loop"]
+__all__ = ["LOOP_STATE", "CutLoop", "EncodedLoop", "Point", "cut_loop"]
+
+LOOP_STATE = "loop.state"
+"""How the names of the symbols for the arbitrary values begin."""
+
+
+class Arbitrary(NamedTuple):
+    """A local that stands for any value. In a real run, it has the value that ``first`` has at the
+    loop's entry, and then the one that ``next`` has at the end of each round."""
+
+    variable: n.Var
+    first: n.Expr
+    next: n.Expr
 
 
 class CutLoop(NamedTuple):
-    """Statements without the loop, and the locals that must first get an arbitrary value."""
+    """Statements without the loop, and the locals that must first get an arbitrary value.
 
-    arbitrary: list[n.Var]
+    ``progress`` is one of them, and counts or collects the finished rounds. If ``domain`` has no
+    order, ``element`` is a further one. ``stop`` ends the path on which another round would follow.
+    """
+
+    arbitrary: list[Arbitrary]
     block: Block
+    domain: n.Expr
+    progress: n.Var
+    element: n.Var | None
+    stop: n.Stmt
+
+
+class Point(NamedTuple):
+    """A place in a symbolic execution, which is reached where ``condition`` holds."""
+
+    condition: Term
+    env: SymbolicEnvironment
+
+
+@dataclass
+class EncodedLoop:
+    """What is needed to compare the formula of a loop with a run. ``guard`` is that of the action
+    up to the loop, ``again`` is the end of a round that another follows, and ``inner`` are the
+    loops of its body."""
+
+    cut: CutLoop
+    guard: Term
+    entry: Point
+    again: Point | None = None
+    inner: tuple[EncodedLoop, ...] = ()
 
 
 def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) -> CutLoop:
     """``outer`` are the locals in scope. The loop's body no longer has its invariants."""
-    arbitrary: list[n.Var] = []
+    arbitrary: list[Arbitrary] = []
 
-    def any_value(name: str, sort: Sort) -> n.Var:
-        arbitrary.append(n.Var(f"some {name} of {s.name}", sort))
-        return arbitrary[-1]
+    def some(name: str, sort: Sort) -> n.Var:
+        return n.Var(f"some {name} of {s.name}", sort)
+
+    def any_value(x: Variable, present: n.Expr) -> n.Var:
+        arbitrary.append(Arbitrary(some(f"{type(x).__name__} {x.name}", x.sort), present, present))
+        return arbitrary[-1].variable
 
     variables = carried_variables(s, outer)
     flag, body = flag_of(s, variables) or (None, s.body)
@@ -63,14 +109,14 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
             yield replace(claim, value=progress)
 
     domain = n.Var(f"domain of {s.name}", s.domain.sort)
-    done: n.Expr
+    chosen: n.Var | None = None
     first: n.Expr
     after: n.Expr
     known: n.Expr
     has_more: n.Expr
     element: n.Expr
     if isinstance(domain.sort, SeqSort):
-        done = any_value("count", INT)
+        done = some("count", INT)
         first, after = number(0), n.Add(done, ONE)
         if is_while(s) and flag is not None:  # its limit on the rounds is no part of the proof
             known, has_more, element = n.Le(first, done), n.Literal(True, BOOL), done
@@ -78,19 +124,19 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
             known = n.And((n.Le(first, done), n.Le(done, n.Size(domain))))
             has_more, element = n.Lt(done, n.Size(domain)), n.SeqItem(domain, done, s.sort)
     else:
-        done, element = any_value("set", SetSort(s.sort)), any_value("element", s.sort)
+        done = some("set", SetSort(s.sort))
+        element = chosen = some("element", s.sort)
         first, after = n.SetOf((), done.sort), n.WithElement(done, element, done.sort)
         has_more = n.Not(n.IsSubset(domain, done))
         is_new = n.And((n.In(element, domain), n.Not(n.In(element, done))))
         known = n.And((n.IsSubset(done, domain), n.Implies(has_more, is_new)))
-    again: Block = (
-        *(_assert(x, Problem.INVARIANT_AFTER_ROUND) for x in claims(after)),
-        n.Require(n.Literal(False, BOOL)),
-    )
+    arbitrary.append(Arbitrary(done, first, after))
+    stop = n.Require(n.Literal(False, BOOL))
+    again = (*(_assert(x, Problem.INVARIANT_AFTER_ROUND) for x in claims(after)), stop)
     block = (
         n.Let(domain.name, s.domain if isinstance(s.domain, n.Range) else _by_position(s.domain)),
         *(_assert(x, Problem.INVARIANT_AT_ENTRY) for x in claims(first)),
-        *_forget(s, [x for x in variables.values() if x != flag], any_value),
+        *_forget(s, [x for x in variables.values() if x != flag], any_value, {}),
         n.Require(known),
         *map(n.Require, claims(done)),
         n.Branch(
@@ -103,7 +149,8 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
             (),
         ),
     )
-    return CutLoop(arbitrary, block if flag is None else (n.Branch(flag, block, ()),))
+    whole = block if flag is None else (n.Branch(flag, block, ()),)
+    return CutLoop(arbitrary, whole, s.domain, done, chosen, stop)
 
 
 def _by_position(e: n.Expr) -> n.Expr:
@@ -117,18 +164,28 @@ def _assert(claim: n.Expr, problem: Problem) -> n.Stmt:
 
 
 def _forget(
-    s: n.Loop, variables: list[Variable], any_value: Callable[[str, Sort], n.Var]
+    s: n.Loop,
+    variables: list[Variable],
+    any_value: Callable[[Variable, n.Expr], n.Var],
+    loaded: dict[n.Expr, n.Expr],
 ) -> Iterator[n.Stmt]:
-    """Assign an arbitrary value to each variable; of a node, only to the fields that change."""
+    """Assign an arbitrary value to each variable; of a node, only to the fields that change.
+    ``loaded`` says what such parts stand for."""
+
+    def unsplit(e: n.Expr) -> n.Expr:
+        return loaded.get(e) or walk.map_children(unsplit, e)
+
     if (split := split_object_fields(s)) is not None:
         parts = [n.Field(x.field, x.value.sort) for x in split.load]
         rest = [
             x for x in variables if not (isinstance(x, n.Field) and x.name == split.store.field)
         ]
-        yield from (*split.load, *_forget(split.loop, [*parts, *rest], any_value), split.store)
+        loaded = loaded | {x: unsplit(y.value) for x, y in zip(parts, split.load, strict=True)}
+        forgotten = _forget(split.loop, [*parts, *rest], any_value, loaded)
+        yield from (*split.load, *forgotten, split.store)
         return
     for x in variables:
-        new: n.Expr = any_value(f"{type(x).__name__} {x.name}", x.sort)
+        new: n.Expr = any_value(x, unsplit(x))
         writes = (y for y in walk.statements_in(s.body) if target_of(y) in reads(x))
         if isinstance(x.sort, SetSort) and all(_only_adds(y, x) for y in writes):
             new = n.UnionOf(x, new, x.sort)

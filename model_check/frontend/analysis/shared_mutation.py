@@ -27,6 +27,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import field
+from functools import lru_cache
 from typing import assert_never
 
 from ....spec.lang.classes import dataclass
@@ -136,6 +137,7 @@ def _fresh_objects(origin: Hashable, sort: ir.Sort) -> Objects:
     return frozenset((origin, x) for x in mutable_part_sorts(sort))
 
 
+@lru_cache(maxsize=1024)  # most expressions of a node read one of its fields
 def _objects_possible_in_sort(objects: Objects, sort: ir.Sort) -> Objects:
     possible = mutable_part_sorts(sort)
     return frozenset(x for x in objects if x[1] in possible)

@@ -11,7 +11,7 @@ from ....spec.lang.nodes.description import is_in_cluster_model
 from ....spec.lang.source import text_of
 from ...backends.fol import terms as t
 from ...backends.fol import values as v
-from ...backends.fol.assertions import describe_problem
+from ...backends.fol.assertions import describe_problem, is_loop_invariant
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.signature import strip_name_prefixes
@@ -78,11 +78,10 @@ def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failur
             x: e for f, e in encoder.partial_expressions.items() for x in (f, *t.conjuncts(f))
         }
         e = next((partial[f] for f, _ in chain[::-1] if f in partial), None)
-        return (
-            None
-            if e is None
-            else Quote(str(e.span), text_of(e.span), False, describe_problem(e) or "")
-        )
+        if e is None:
+            return None
+        problem = describe_problem(e) or ""
+        return Quote(str(e.span), text_of(e.span), False, problem, is_loop_invariant(e))
     own = {e.span for e in walk.subexpressions(cell.goal.body)}
     found = [
         (e, not is_true)

@@ -17,7 +17,7 @@ from ...ir.loop_invariants import FINISHED, PROGRESS, is_arguments, make_invaria
 from ...ir.sorts import BOOL, INT, SeqSort, SetSort, is_subsort
 from ...passes.inline import inline
 
-__all__ = ["attach_loop_invariants"]
+__all__ = ["attach_empty_invariants", "attach_loop_invariants"]
 
 Block = tuple[n.Stmt, ...]
 
@@ -56,6 +56,27 @@ def attach_loop_invariants(model: Model, spec: n.Spec) -> n.Spec:
     for method in unused:
         fix = "remove it: the loop is never run, only searches, or is called in a comprehension"
         raise misuse_of(method, "is for a loop that takes no invariant", fix)
+    return replace(spec, init=init, actions=tuple(actions))
+
+
+def attach_empty_invariants(spec: n.Spec) -> n.Spec:
+    """Give the invariant True to each loop that has any, so that only the others are refused."""
+    true = n.LetIn(FINISHED, n.Literal(0, INT), n.Literal(True, BOOL), BOOL)
+
+    def attach(body: Block) -> Block:
+        result, is_waiting = list[n.Stmt](), False
+        for s in body:
+            if isinstance(s, n.Loop):
+                first = [make_invariant(true)] if is_waiting else []
+                result.append(replace(s, body=(*first, *attach(s.body))))
+            elif isinstance(s, n.Branch):
+                result.append(replace(s, then=attach(s.then), orelse=attach(s.orelse)))
+            else:
+                result.append(s)
+            is_waiting = is_arguments(s) or (is_waiting and not isinstance(s, n.Loop))
+        return tuple(result)
+
+    init, *actions = (replace(x, body=attach(x.body)) for x in (spec.init, *spec.actions))
     return replace(spec, init=init, actions=tuple(actions))
 
 

@@ -50,7 +50,7 @@ from ...passes.substitute_sort import substitute_sort
 from .ghosts import check_only_ghost_state_added, forget_iteration_orders
 from .induction_rule import read_lemma_with_key
 from .lemma_order import check_citations, order_by_citations
-from .loop_invariants import attach_loop_invariants
+from .loop_invariants import attach_empty_invariants, attach_loop_invariants
 from .ranking_ir import RankingArgument, RankingRulePremise
 
 __all__ = [
@@ -571,9 +571,9 @@ def read_inlined_protocol_ir(
 
 def _add_refusals_of_prover(errors: SpecError, model: Model) -> None:
     """Name the loops that would be refused next, so that one run shows all that has to change."""
-    if not is_cluster(model.protocol) or loop_invariants_of(model.protocol):
+    if not is_cluster(model.protocol):
         return
     with suppress(SpecError):
         rest = inline_for_prover(read_without_refused_statements(model))
-        for refusal in dict.fromkeys(list_refusals_of_actions(rest)):
+        for refusal in dict.fromkeys(list_refusals_of_actions(attach_empty_invariants(rest))):
             errors.each[-1].advice += f"\n\n{refusal}"

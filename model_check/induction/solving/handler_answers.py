@@ -28,6 +28,7 @@ class Quote(msgspec.Struct, frozen=True):
     text: str
     value: bool
     problem: str = ""  # of an expression that may be an error, if more is known
+    is_loop_invariant: bool = False  # then ``text`` is its name
 
 
 class HandlerAnswer(msgspec.Struct, frozen=True):

@@ -158,6 +158,8 @@ class QueryEncoder:
         self._add_read_triggers = self._make_read_triggers()
         self.partial_expressions: dict[Term, n.Expr] = {}
         """The expression that each definedness condition is about."""
+        self.cases_of_definedness: dict[str, list[SymbolicActionResult]] = {}
+        """The execution whose symbols each definedness obligation has, by that one's name."""
         self._hypotheses: dict[str, Term] = {}
         self._cases: dict[int, tuple[n.Action, list[SymbolicActionResult]]] = {}
         self._parts: dict[str, set[Term]] = {}
@@ -341,6 +343,7 @@ class QueryEncoder:
                 lambda: execute_symbolically(self.evaluator, self.seal(action), self.before)
             )
             facts += [f for case in found for f in case.facts]
+            self.cases_of_definedness[cell.name] = found
         else:
             assert cell.goal is not None
             body = self.seal(cell.goal).value

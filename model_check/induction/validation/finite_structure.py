@@ -18,6 +18,7 @@ from typing import Any
 
 from ...backends.fol import terms as t
 from ...backends.fol.extrema import ExtremumDefinition
+from ...backends.fol.invariant_rule import LOOP_STATE
 from ...backends.fol.terms import Function, Term
 from ...backends.fol.values import as_term
 
@@ -98,6 +99,13 @@ class FiniteStructure:
             self.tables[Function(name, (t.INT,), t.BOOL)].update({(x,): True for x in range(size)})
         self._memo.clear()
         self._limit = self.work + MAX_WORK
+
+    def reset_tables_of_loops(self) -> None:
+        """Empty the tables of the arbitrary values of loops, for another round."""
+        for function, table in self.tables.items():
+            if function.name.startswith(LOOP_STATE):
+                table.clear()
+        self._memo.clear()
 
     def evaluate(self, term: Term, given: Assignment) -> Any:
         """Return the value of a term or formula. **Errors** FormulaNotEvaluableError."""
@@ -371,7 +379,8 @@ class FiniteStructure:
 
 
 def _is_variable_or_parameter(term: Term) -> bool:
-    return term.op == "var" or (term.op == "app" and not term.args and "!" in term.name)
+    is_fresh = term.op == "app" and not term.args and "!" in term.name
+    return term.op == "var" or (is_fresh and not term.name.startswith(LOOP_STATE))
 
 
 def _constant_closure(value: Any) -> Compiled:

@@ -2,7 +2,8 @@
 
 The formulas are those that the solver is given: the axioms, each invariant as a hypothesis, each
 action as a guard and a successor, and the goal of each proof obligation. Where plain Python raises
-an error, a definedness obligation must be false; where one is false, values may differ.
+an error, a definedness obligation must be false; where one is false, values may differ. The
+formula of a loop with an invariant is compared at the values of a run (:mod:`.loop_replay`).
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ from ..obligations.proof_obligations import (
 )
 from ..solving.queries import Query, QueryEncoder, is_trivially_preserved
 from .finite_structure import Assignment, FormulaNotEvaluableError, InconsistentEncoding
+from .loop_replay import LoopReplay
 from .rankings import RankingValidator
 from .state_encoding import StateEncoding
 
@@ -56,6 +58,7 @@ class FormulaValidator:
         self.lowering, self.reference, self.conditions = lowering, reference, lowering.conditions
         self.encoding = StateEncoding(lowering, reference.codec)
         self.structure = self.encoding.structure
+        self._loops = LoopReplay(lowering.evaluator, self.encoding)
         self.undetermined = 0
         self._random = chance
         self._state: State = ()
@@ -162,6 +165,9 @@ class FormulaValidator:
         cells = (c for c in self.conditions.obligations if c.part is ObligationKind.DEFINED)
         cell = next(c for c in cells if c.action is action and c.goal is p)
         for question in self.lowering.queries(cell, ()):
+            for case in self.lowering.cases_of_definedness.get(cell.name, ()):
+                if case.loops and not self._is_defined_in_each_round(case, question.goal):
+                    return False
             for obligation in t.conjuncts(question.goal):
                 unknowns = self.structure.free_variables_and_parameters(obligation)
                 tags = (
@@ -173,6 +179,35 @@ class FormulaValidator:
                 if self.structure.find_solutions(violated, _sort_by_name(unknowns), {}):
                     return False
         return True
+
+    def _is_defined_in_each_round(self, case: SymbolicActionResult, goal: Term) -> bool:
+        unknowns = self.structure.free_variables_and_parameters
+        own = [x for x in t.conjuncts(goal) if unknowns(x) <= {*case.constants}]
+        return all(
+            self.structure.evaluate(x, given)
+            for given in self._list_arguments_at_loops(case)
+            for _ in self._loops.follow(case.loops, given)
+            for x in own
+        )
+
+    def _list_arguments_at_loops(self, case: SymbolicActionResult) -> list[Assignment]:
+        before = t.conjunction((*case.facts, case.loops[0].guard))
+        return self.structure.find_solutions(before, case.constants, {})
+
+    def _run_loops(self, case: SymbolicActionResult, given: Assignment) -> None:
+        """Give each loop of a step the values that it has before its last round."""
+        for _ in self._loops.follow(case.loops, given) if case.loops else ():
+            pass
+
+    def _list_enabling_arguments(self, case: SymbolicActionResult) -> Iterator[Assignment]:
+        enabled = t.conjunction((*case.facts, case.guard))
+        if not case.loops:
+            yield from self.structure.find_solutions(enabled, case.constants, {})
+            return
+        for given in self._list_arguments_at_loops(case):
+            self._run_loops(case, given)
+            if self.structure.evaluate(enabled, given):
+                yield given
 
     # ------------------------------------------------------------------------------ actions
     def compare_initial(self) -> None:
@@ -233,10 +268,7 @@ class FormulaValidator:
         steps: dict[Arguments, Step] = {}
         read, sorts = self.encoding.evaluate_symbolic_value, self.lowering.seal(action).parameters
         for case in self.lowering.action_cases(action):
-            if not case.is_exact:
-                raise FormulaNotEvaluableError
-            enabled = t.conjunction((*case.facts, case.guard))
-            for given in self.structure.find_solutions(enabled, case.constants, {}):
+            for given in self._list_enabling_arguments(case):
                 arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
                 target = self.encoding.evaluate_symbolic_state(
                     dict(case.fields), self._state, given
@@ -266,6 +298,7 @@ class FormulaValidator:
                 and self._holds(p.name, self._state) is not True
             ):
                 continue
+            self._run_loops(case, given)
             if not self.structure.evaluate(self._negated_goal(cell, case), given):
                 if cell.part is not ObligationKind.CONSECUTION or self._is_defined_here_and_in(
                     target, p
@@ -294,6 +327,7 @@ class FormulaValidator:
                 name = refinement_premise_names(r.name)[target is not None]
                 cells = self.conditions.obligations
                 cell = next(c for c in cells if c.action is action and c.property_name == name)
+                self._run_loops(case, given)
                 if not self.structure.evaluate(self._negated_goal(cell, case), given):
                     what = f"{cell.name} is False in plain Python, but not in {ENGINE}"
                     raise self.reference.disagreement_error(what, r.span, self._state)

@@ -7,7 +7,7 @@ value, so no naming scheme is repeated here, and two parts that share a symbol a
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Any, TypeVar
 
 from ...backends.codec import Codec, State, Value
@@ -77,6 +77,12 @@ class StateEncoding:
             self._store_value_in_structure(
                 self._lowering.before[field.name], self._sorts[field.name], value, {}
             )
+
+    def load_loop_state(self, values: Iterable[tuple[v.Value, s.Sort, Value]]) -> None:
+        """Give these values to the symbols of loops, and keep the state."""
+        self.structure.reset_tables_of_loops()
+        for symbolic, sort, value in values:
+            self._store_value_in_structure(symbolic, sort, value, {})
 
     def _rigid_symbols(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
         """Yield the state-independent symbols: orders, quorums, constants and sealed records."""

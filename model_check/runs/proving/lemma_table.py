@@ -23,7 +23,8 @@ SEVERITY = {x: i for i, x in enumerate(Answer)}
 
 class LemmaRow(msgspec.Struct, frozen=True, kw_only=True):
     """A lemma or a property at ``place``, with its worst answer. The row ``defined`` says whether
-    any handler or lemma can raise an error. ``edited`` is true if it is new or has changed since
+    any handler or lemma can raise an error. A loop invariant has a row only if it fails.
+    ``edited`` is true if it is new or has changed since
     the last run. ``handlers`` has the answer for each action, or for each of its handlers if one
     fails. ``any state`` stands for following from other lemmas, which ``uses`` names."""
 
@@ -58,6 +59,9 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
         for x in results:
             whole = Answer.HOLDS if x.status.holds else Answer.UNDECIDED
             handlers += x.handlers or [HandlerAnswer(x.name.partition("/")[0], whole)]
+        if name == conditions.definedness_label:
+            rows += _tabulate_loop_invariants(handlers)
+            handlers = [x for x in handlers if _failing_loop_invariant(x) is None]
         if handlers:
             worst = max((x.answer for x in handlers), key=SEVERITY.__getitem__)
             row = LemmaRow(
@@ -70,6 +74,21 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
             )
             rows.append(row)
     return sorted(rows, key=lambda x: (not x.edited, -SEVERITY[x.answer]))
+
+
+def _failing_loop_invariant(x: HandlerAnswer) -> Quote | None:
+    return x.conjunct if x.conjunct is not None and x.conjunct.is_loop_invariant else None
+
+
+def _tabulate_loop_invariants(handlers: list[HandlerAnswer]) -> Iterator[LemmaRow]:
+    """They are proved together with the absence of errors, and so have no results of their own."""
+    failing: dict[tuple[str, str], list[HandlerAnswer]] = {}
+    for x in handlers:
+        if (claim := _failing_loop_invariant(x)) is not None:
+            failing.setdefault((claim.text, claim.place), []).append(x)
+    for (name, place), own in failing.items():
+        worst = max((x.answer for x in own), key=SEVERITY.__getitem__)
+        yield LemmaRow(name=name, place=place, answer=worst, edited=False, handlers=own, uses=[])
 
 
 def format_lemma_table(
@@ -109,7 +128,10 @@ def format_lemma_table(
 def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = False) -> Iterator[str]:
     """Describe a counterexample, or what the solver finds hard."""
     is_refuted, handler = failure.answer is Answer.NOT_INDUCTIVE, failure.handler
-    if not row.place:
+    if _failing_loop_invariant(failure):
+        where = ", from this state where all lemmas hold" if is_refuted else ""
+        yield f"the loop invariant {row.name} is not proved for {handler}{where}:"
+    elif not row.place:
         where = " in this state, where all lemmas hold" if is_refuted else ""
         yield f"{handler} may raise an error{where}:"
     elif not is_refuted:
@@ -129,7 +151,7 @@ def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = Fals
         yield f"{quote(test)} is {test.value}"
     if (conjunct := failure.conjunct) is None:
         yield from [f"  {row.name} is at {row.place}"] if row.place else []
-    elif not row.place:
+    elif not row.place or conjunct.is_loop_invariant:
         yield f"{quote(conjunct)} {conjunct.problem or 'may have no value'}"
     elif is_refuted:
         yield f"{quote(conjunct)} is {conjunct.value}, which breaks it"
@@ -143,6 +165,11 @@ def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
         return f"weaken {false.name} so that it allows this run, or correct the protocol"
     row = next(x for x in rows if x.failures)
     failure = row.failures[0]
+    if _failing_loop_invariant(failure):
+        return (
+            f"correct {row.name}, or add what it relies on: to a `@lemma` if that holds before "
+            "the loop, and to a `@loop_invariant` if the loop changes it"
+        )
     if failure.handler == "init" and failure.answer is Answer.NOT_INDUCTIVE:
         return f"weaken {row.name}, or exclude these sizes and constants with an `@assumption`"
     if failure.answer is Answer.NOT_INDUCTIVE and not row.place:
@@ -152,7 +179,7 @@ def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
     if failure.answer is Answer.NOT_INDUCTIVE:
         return "if no run reaches that state, add a `@lemma` that says why; if one may, run `check`"
     if not row.place:
-        return "state why it has a value, or why the loop's invariant holds, in a lemma of its own"
+        return "state why it has a value in a lemma of its own, or in the invariant of its loop"
     keyword = "follows_from" if failure.handler == ANY_STATE else "uses"
     if needed := [x for x in failure.suggested or () if x != row.name]:
         enough = f"in small instances it needs only `{keyword}=[{', '.join(needed)}]`"

@@ -7,13 +7,18 @@ from pathlib import Path
 
 import pytest
 
+from ballotproof.model_check.backends.fol import invariant_rule
 from ballotproof.model_check.discovery.written_arguments import build_proof_of_lemmas
 from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
+from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.reflection_cache import caching_reflection
+from tests.agree.paper_programs import check_handler
 from tests.agree.two_engines import compare, loaded
+
+from ..argument.drafts import run_here
 
 pytestmark = pytest.mark.critical
 
@@ -104,6 +109,59 @@ def test_an_outer_loop_cannot_share_the_values_of_an_inner_one():
 def test_a_misuse_is_named(old, new, said):
     with pytest.raises(SpecError, match=said):
         list_open((old, new))
+
+
+NESTED = "for v in self.heard:;\tk = 1;\twhile k < v.ballot + 2:;\t\tk *= 2;\tself.last += k"
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("program", "states"),
+    [
+        (NESTED, 5),
+        ("for v in r.votes:;\tself.log.append(v);\tif v.slot:;\t\tbreak;\tself.output(1)", 5),
+        ("for v in r.votes:;\tself.last += self.counts[v.ballot + v.slot]", 4),
+    ],
+    ids=["nested", "break", "an error in a round"],
+)
+def test_the_formula_allows_the_step_of_plain_python(program, states):
+    assert check_handler(program, has_invariants=True) == f"agrees in {states} states"
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("name", "wrong"),
+    [("carried_variables", lambda *_: {}), ("_only_adds", lambda *_: True)],
+    ids=["nothing is forgotten", "a set is taken to grow"],
+)
+def test_a_wrong_rule_is_noticed(name, wrong, monkeypatch):
+    program = "s = {1, 2};for v in r.votes:;\ts.discard(v.ballot);self.counts = {k: 0 for k in s}"
+    monkeypatch.setattr(invariant_rule, name, wrong)
+    with pytest.raises(Disagreement):
+        check_handler(program, has_invariants=True)
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("claim", "when"), [("power > 1", "when its loop begins"), ("power == 1", "after a round")]
+)
+def test_the_report_names_a_failing_invariant(claim, when, tmp_path):
+    (tmp_path / "ledger.py").write_text(TEXT.replace(POWER, f"return {claim}"), encoding="utf-8")
+    code, said = run_here(["prove", "ledger.py", "--jobs=1"], tmp_path)
+    said = " ".join(said.split())
+    assert code != 0
+    assert "power_grows not inductive request" in said
+    assert f"ledger.py:61:9: `power_grows` may be false {when}" in said
+    assert "may raise an error" not in said
+
+
+def test_all_refusals_come_at_once_but_none_for_a_loop_with_an_invariant():
+    more = "        self.balance = round(amount)\n        while self.balance < 3:\n"
+    last = "                self.balance += x\n"
+    with pytest.raises(SpecError) as refusal:
+        list_open((last, f"{last}{more}            self.balance += 2\n"))
+    said = str(refusal.value)
+    assert ["BP304" in said, "while self.bal" in said, "while power" in said] == [True, True, False]
 
 
 def test_a_search_ignores_loop_invariants():
