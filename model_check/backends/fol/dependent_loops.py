@@ -226,14 +226,15 @@ def _split_at_trigger(s: n.Loop, variables: Variables) -> Block | None:
 
 
 def _calls_for_same_effect(s: n.Loop, block: Block) -> bool:
-    """Return whether a block reads no local that comes from the element, and counts nothing."""
+    """Return whether a block reads no local that comes from the element, and accumulates
+    nothing: a count or a maximum need not disable the test that leads to it."""
     lets = [x for x in walk.statements_in(s.body) if isinstance(x, n.Let)]
     varying = {s.name}
     while more := {x.name for x in lets if walk.variable_names(x.value) & varying} - varying:
         varying |= more
     is_counter = (
         isinstance(x, n.Let | n.Assign)
-        and isinstance(x.value, n.Add | n.Sub | n.Concat)
+        and isinstance(x.value, n.Add | n.Sub | n.Concat | n.Max | n.Min)
         and target_of(x) in reads(x.value)
         for x in block
     )
