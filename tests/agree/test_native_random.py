@@ -69,8 +69,8 @@ def test_a_field_of_a_class_that_the_record_is_known_not_to_have() -> None:
 def test_loops_within_loops_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     """Once a RecursionError: hundreds of steps of a loop, each inside of the one before."""
 
-    def endless(lowering: lowering.Lowering, *given: object) -> object:
-        return endless(lowering, *given)
+    def endless(*_: object) -> object:
+        return endless()  # Python 3.15.1 sets no limit to a recursion with `*arguments`
 
     compare(100, states=10)
     monkeypatch.setattr(lowering.Lowering, "generate_action", endless)
