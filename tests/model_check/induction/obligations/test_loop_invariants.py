@@ -114,7 +114,6 @@ def test_a_misuse_is_named(old, new, said):
 NESTED = "for v in self.heard:;\tk = 1;\twhile k < v.ballot + 2:;\t\tk *= 2;\tself.last += k"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("program", "states"),
     [
@@ -128,7 +127,6 @@ def test_the_formula_allows_the_step_of_plain_python(program, states):
     assert check_handler(program, has_invariants=True) == f"agrees in {states} states"
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("name", "wrong"),
     [("carried_variables", lambda *_: {}), ("_only_adds", lambda *_: True)],
@@ -141,7 +139,6 @@ def test_a_wrong_rule_is_noticed(name, wrong, monkeypatch):
         check_handler(program, has_invariants=True)
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("claim", "when"), [("power > 1", "when its loop begins"), ("power == 1", "after a round")]
 )
