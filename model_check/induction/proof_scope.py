@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import field, replace
 from itertools import combinations
 
+from ...spec.lang.assumed_majorities import assumed_majorities
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, Unsupported
 from ...spec.lang.fairness import Strength
@@ -178,10 +179,12 @@ def _derive_intersections(conditions: VerificationConditions, actions: list[n.Ac
 def compute_proof_scope(conditions: VerificationConditions, *, cache: bool = False) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
-    quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
+    majorities = [x.__name__ for x in assumed_majorities(proof.protocol)]
+    others = (x for x in spec.sorts if isinstance(x, SubsetSort) and x.name not in majorities)
     derived = _derived_intersections(conditions, cache=cache)
     axioms = [
-        *["quorums intersect"] * quorums,
+        *["quorums intersect"] * any(x.intersecting for x in others),
+        *(f"{x} means a majority" for x in majorities),
         *dict.fromkeys(x for x, has_electorates in derived if has_electorates),
     ]
     declared = tuple(p.name for p in conditions.assumptions)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from . import moved_modules
 
 if TYPE_CHECKING:
+    from .assumed_majorities import Majorities
     from .choices import all_values, functions, sequences, subsets, the
     from .fairness import strongly_fair, weakly_fair
     from .fault_assumptions import fair_loss, faults_end, no_loss, random_timing
@@ -49,6 +50,7 @@ __all__ = [
     "Durable",
     "FifoNetwork",
     "Holds",
+    "Majorities",
     "Map",
     "Model",
     "Network",
@@ -120,6 +122,7 @@ if not TYPE_CHECKING:  # otherwise type checkers would accept any name
         "choices",
         "recursion",
         "model",
+        "assumed_majorities",
         "proof",
         "ranking",
         "restriction",

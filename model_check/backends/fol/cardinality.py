@@ -227,7 +227,10 @@ def is_constant(e: n.Expr, bound: Collection[str] = ()) -> bool:
 
 
 def may_select_by_state(e: n.Expr) -> bool:
-    """Return whether a set's domains or filters read a field, or a local set."""
+    """Return whether a set's domains or filters read a field, or a local set. A node's own name
+    is stored in a field, but never changes."""
+    if isinstance(e, n.Attr) and e.name == "me":
+        return False
     if isinstance(e, n.Fold) and e.op is n.FoldOp.SET:
         return any(may_select_by_state(x) for g in e.generators for x in (g.domain, g.where) if x)
     is_state = isinstance(e, n.Field) or (isinstance(e, n.Var) and isinstance(e.sort, SetSort))

@@ -194,7 +194,8 @@ class CountEncoder:
         """
         for y in filter(self._is_summable, self._placeholders(x)):
             of = self._counts[y].of
-            if isinstance(of, n.Fold) and getattr(of.generators[0].domain.sort, "is_dict", False):
+            source = of.generators[0].domain if isinstance(of, n.Fold) else of
+            if getattr(source.sort, "is_dict", False):
                 self._lengths.add(y)
         return x
 
@@ -331,6 +332,22 @@ class CountEncoder:
 
     def encode_nonnegative(self, x: Term) -> Term:
         x = self._merge_equal_counts(x)
+        if self._evaluator.is_node_code and self._placeholders(x)[1:]:
+            x = self._with_sizes_of_peers(x)  # they are no electorate, as each node has its own
+            if self._compares_with_every_node(x) and (cases := self.list_usual_lengths(x)):
+                result = self._encode_nonnegative_as_written(x)
+                for case, (value,) in cases:
+                    result = t.ite(case, self.encode_nonnegative(value), result)
+                return result
+        return self._encode_nonnegative_as_written(x)
+
+    def _compares_with_every_node(self, x: Term) -> bool:
+        """Return whether the length of a dict seems to stand for the size of a fixed cluster."""
+        counts = [self._counts[y] for y in self._placeholders(x) if y in self._lengths]
+        sorts = (y.measure.of for y in counts if y.measure is not None)
+        return len(self._placeholders(x)) > 1 and not self._counted_sorts.isdisjoint(sorts)
+
+    def _encode_nonnegative_as_written(self, x: Term) -> Term:
         form = linear.normalise(x)
         if (special := self._encode_by_literal(form) or self._encode_share(form, True)) is not None:
             return special

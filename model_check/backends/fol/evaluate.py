@@ -311,7 +311,9 @@ class SymbolicEvaluator:
                 if (rows := Multiset(self, e.of, env)).parts[1:]:
                     self.element_families(e.of, env)  # to collect definedness obligations
                     return self._evaluate_length_of_parts(rows)
-                return self.counts.evaluate(e, env)
+                size = self.counts.evaluate(e, env)
+                is_dict = self.is_node_code and getattr(e.of.sort, "is_dict", False)
+                return self.counts.mark_as_length(size) if is_dict else size
             case n.SeqItem() | n.Slice() | n.Concat() | n.Seq() | n.Range():
                 return self._evaluate_sequence_operation(e, env)
             case n.Fold():
@@ -790,7 +792,8 @@ class SymbolicEvaluator:
         sorts = values.list_counted_sorts()
         is_exact = sorts is not None and not any(map(self.signature.is_embedded_in_integers, sorts))
         if is_exact and self.counts.are_summable(rank):
-            if values.parts[1:] or self.counts.list_usual_lengths(rank):
+            is_argument = self.is_node_code and self.signature.style.by_depth
+            if is_argument or values.parts[1:] or self.counts.list_usual_lengths(rank):
                 encode = self.wrap_to_skip_obligations(encode_kth_greatest)
                 return encode(self, self.counts, values, rank, measure())
         return self.evaluate(values.kth_greatest(k), values.env.with_binding(k.name, rank))
@@ -968,6 +971,10 @@ class SymbolicEvaluator:
         encode = partial(
             self.extremum_encoder.encode, families, e.body.sort, greatest=e.op is n.FoldOp.MAX
         )
+        if _is_first_hit_or_end(e):  # the end is then just one more value, and the greatest
+            assert e.default is not None
+            end = ElementFamily((), t.TRUE, self.evaluate(e.default, env))
+            return self.extremum_encoder.encode_first([*families, end], self.unfold)
         if isinstance(e.default, n.Literal) and e.sort == INT:
             return encode(self.unfold, default=as_term(self.evaluate(e.default, env)))[1]
         some, found = encode(self.unfold)
@@ -1147,6 +1154,15 @@ class SymbolicEvaluator:
 def _always_raises(e: n.Expr) -> bool:
     """Return whether an expression is the translation of ``raise``."""
     return isinstance(e, n.SeqItem) and isinstance(e.of, n.Seq) and not e.of.items
+
+
+def _is_first_hit_or_end(e: n.Fold) -> bool:
+    """Return whether this is ``min((i for i in range(low, high) if ...), default=high)``."""
+    match e:
+        case n.Fold(n.FoldOp.MIN, n.Var(read), (n.Generator(name, _, n.Range(_, high)),)):
+            return read == name and e.default == high and not isinstance(high, n.Literal)
+        case _:
+            return False
 
 
 def _terms_of_sum(e: n.Expr) -> list[n.Expr]:

@@ -16,7 +16,8 @@ from dataclasses import field, replace
 from functools import cache
 
 from ....spec.lang.classes import dataclass
-from ...ir.sorts import Sort
+from ...ir.sorts import INT, Sort
+from . import linear
 from . import terms as t
 from .signature import Signature
 from .terms import Function, Term
@@ -95,6 +96,24 @@ class ExtremumEncoder:
             tuple(variables.values()), lifted, sort, default, greatest=greatest
         )
         return _encode_nonempty(families), t.apply_function(function, tuple(variables))
+
+    def encode_first(
+        self, families: Sequence[ElementFamily], unfold: Callable[[Term], Term]
+    ) -> Term:
+        """Return the least of some integers, of which there is at least one. A scan stops there,
+        and its proof needs the round before, a number that the solver would not think of."""
+        found = self.encode(families, INT, unfold, greatest=False)[1]
+        assert found.function is not None
+        meaning, axioms = self.meanings[found.function], self.signature.axioms[found.function]
+        value = t.apply_function(found.function, meaning.variables)
+        for f in (x for x in meaning.families if len(x.binders) == 1):
+            offset = linear.normalise(t.add(as_term(f.value), f.binders[0], -1))
+            if offset.keys() <= {linear.ONE}:
+                before = t.add(value, t.int_literal(1 + offset.get(linear.ONE, 0)), -1)
+                missed = t.negate(t.substitute(f.guard, {f.binders[0]: before}))
+                if (axiom := t.forall(meaning.variables, t.TRUE, missed, [(value,)])) not in axioms:
+                    axioms.append(axiom)
+        return found
 
     def encode_described(
         self,

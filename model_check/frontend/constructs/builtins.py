@@ -30,7 +30,6 @@ from ..python_sorts import (
     DictSort,
     ListSort,
     MutableSetSort,
-    UnorderedListSort,
     is_mutable,
     reinterpret_as_sort,
 )
@@ -93,23 +92,6 @@ def translate_min_max(
         if keyword.arg != "default":
             raise m.make_error(Diagnostic.MIN_MAX, keyword.value, name=name)
     match node.args:
-        case [
-            ast.BinOp(ast.List([first, *more]), ast.Add(), ast.ListComp() as rest)
-            | ast.BinOp(ast.ListComp() as rest, ast.Add(), ast.List([first, *more]))
-        ] if (
-            not node.keywords
-            and not any(isinstance(x, ast.Starred) for x in (first, *more))
-            and isinstance(
-                joined := translate_expression(m, node.args[0], scope).sort, UnorderedListSort
-            )
-            and is_ordered(joined.of)
-        ):  # `min(x, min(rest, default=x))` needs no list, so that it has a first-order form
-            values = ast.copy_location(ast.GeneratorExp(rest.elt, rest.generators), rest)
-            best = ast.copy_location(
-                ast.Call(node.func, [values], [ast.keyword("default", first)]), node
-            )
-            whole = ast.copy_location(ast.Call(node.func, [first, *more, best], []), node)
-            return translate_min_max(m, whole, scope, expect)
         case [ast.GeneratorExp() as argument]:
             e = translate_comprehension(m, FOLDS[name], argument, scope, node)
         case [argument]:

@@ -18,6 +18,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+from ....spec.lang.assumed_majorities import assumed_majorities
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.model import Model
 from ...backends.fol import terms as t
@@ -30,6 +31,7 @@ from ...frontend.read import translate_single_helper
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import MapSort, TupleSort
+from ...passes.count_majorities import count_majorities
 from ...passes.inline import inline
 from .ghosts import is_alpha_equivalent_property
 
@@ -61,7 +63,8 @@ def read_lemma_with_key(model: Model, spec: n.Spec, lemma: n.Property) -> n.Prop
     def with_value(value: n.Expr) -> n.Property:
         return replace(lemma, body=(n.Return(value),))
 
-    match value := inline(alone).properties[0].value:
+    majorities = {x.__name__ for x in assumed_majorities(model.protocol)}
+    match value := count_majorities(inline(alone), majorities).properties[0].value:
         case n.Fold(n.FoldOp.ALL, n.Implies(n.MapGet(n.Constant(name, sort)) as test, claim)):
             plain = with_value(replace(value, body=claim))
             if name == SELECTED and is_alpha_equivalent_property(plain, lemma):

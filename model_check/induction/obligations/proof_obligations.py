@@ -27,6 +27,7 @@ from difflib import get_close_matches
 from enum import Enum
 from functools import cached_property, partial
 
+from ....spec.lang.assumed_majorities import assumed_majorities, has_majorities
 from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
@@ -46,6 +47,7 @@ from ...ir import walk
 from ...ir.sorts import SeqSort, SubsetSort
 from ...ir.wellformed import LoweringStage, check_wellformed
 from ...passes.abstract_records import RecordAbstraction, find_abstractable_records
+from ...passes.count_majorities import count_majorities
 from ...passes.substitute_sort import substitute_sort
 from .ghosts import check_only_ghost_state_added, forget_iteration_orders
 from .induction_rule import read_lemma_with_key
@@ -389,6 +391,7 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
     **Errors** SpecError for an error in the protocol or in the proof.
     """
     proof.check()
+    _check_assumed_majorities(proof)
     extended = read_inlined_protocol_ir(proof, proof.protocol)
     original = read_inlined_protocol_ir(proof, proof.of)
     if not issubclass(proof.protocol, proof.of):
@@ -425,6 +428,15 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
         original=original,
         inductions={p.name: read_lemma_with_key(model, extended, p) for p in by_induction},
     )
+
+
+def _check_assumed_majorities(proof: Proof) -> None:
+    for sort in assumed_majorities(proof.protocol):
+        for model in (x for x in proof.instances if not has_majorities(x, sort)):
+            raise UsageError(
+                f"{proof.protocol.__name__} declares `Majorities({sort.__name__})`, but the model "
+                f"`{model.name}` has other quorums; remove that line, or the model's `quorums`"
+            )
 
 
 def _check_unique_names(cells: Sequence[ProofObligation]) -> None:
@@ -559,7 +571,8 @@ def read_inlined_protocol_ir(
     except SpecError as errors:
         _add_refusals_of_prover(errors, model)
         raise
-    spec = inline_for_prover(spec)
+    majorities = {x.__name__ for x in assumed_majorities(proof.protocol)}
+    spec = count_majorities(inline_for_prover(spec), majorities)
     if proof.restarts:
         spec = remove_restart_limit(spec)
     for sort in () if proof.quorums_intersect else spec.sorts:

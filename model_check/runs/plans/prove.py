@@ -11,6 +11,7 @@ GRACE_S = 0.3
 
 GIVEN, AGAIN = "trying the given lemmas", "trying the given lemmas again"
 THEOREM, ARGUMENT = "applying the theorem of logs", "choosing an argument"
+MAJORITIES = "trying the base's lemmas for majorities"
 
 _stage = partial(Stage, grace_s=GRACE_S)
 
@@ -29,7 +30,9 @@ FIND_PROOF = (
     _stage("reading the protocol", in_file("refusals", "refuse_unreadable_code")),
     _stage("adapting the base's lemmas", in_file("given_lemmas", "adapt_quorums")),
     _stage("looking for a bug", in_file("bug_search", "before_proof")),
+    _stage(MAJORITIES, in_file("majorities", "run_if_mixed")),
     _stage("starting from the base's lemmas", in_file("log_theorem", "start_from_base")),
+    _stage(MAJORITIES, in_file("majorities")),
     _stage(THEOREM, in_file("log_theorem", "run_if_quicker")),
     _stage(GIVEN, in_file("given_lemmas")),
     _stage(AGAIN, in_file("given_lemmas", "retry_if_short")),

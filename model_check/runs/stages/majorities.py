@@ -1,0 +1,114 @@
+"""The stages for a variant that counts votes where its base asks for a quorum.
+
+The proof of a base covers all quorums that intersect, so it cannot relate them to a count. A
+variant that elects with any such quorum, but commits with a majority, is indeed unsafe for some of
+them. These stages prove it for the quorums that its models have: the majorities.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from ....spec.lang.assumed_majorities import Majorities, assumed_majorities, has_majorities
+from ....spec.lang.errors import Unsupported
+from ....spec.lang.model import sorts_of
+from ....spec.lang.values import QuorumOf
+from ...answers.verdict import ExitCode
+from ...backends.fol.signature import EncodingOptions
+from ...induction.argument.prover import ArgumentProver
+from ...induction.inference.overrides import Override, quorum_tests_of
+from ...induction.inference.proof_source import LANGUAGE, ProofSource
+from ...induction.inference.starting_proof import StartingProof, with_overrides
+from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...induction.solving.queries import QueryEncoder
+from ...ir import nodes as n
+from ...ir import walk
+from ...ir.sorts import SetSort, SubsetSort
+from ..plans.stage import NotApplicable, Open, Outcome, Turn
+from ..proving.proof_subject import ProofSubject
+
+DECLARATION = "assumed_quorums"
+NO_COUNT = NotApplicable("the variant does not count in place of a quorum")
+
+
+def run_if_mixed(subject: ProofSubject, turn: Turn) -> Outcome:
+    """Come before the theorem of logs, which fails if the code uses both counts and quorums."""
+    original = subject.given.conditions.original
+    return run(subject, turn) if original and _uses_quorums(original) else NO_COUNT
+
+
+def run(subject: ProofSubject, _: Turn) -> Outcome:
+    """Try the base's lemmas. The later stages keep the assumption, since they need it too."""
+    start, conditions = subject.start, subject.given.conditions
+    sorts = [x for x in sorts_of(start.proof.protocol) if issubclass(x, QuorumOf)]
+    if not (subject.is_node_code and start.inherited and start.proof.instances) or len(sorts) != 1:
+        return NO_COUNT
+    if any(x.name == DECLARATION for x in start.overrides):
+        return NotApplicable("they were tried already")
+    if not all(has_majorities(x, sorts[0]) for x in (*start.models, *start.proof.instances)):
+        return NotApplicable("a model has other quorums than majorities")
+    if not assumed_majorities(start.proof.protocol):
+        actions = _list_counting_actions(conditions, sorts[0].base().__name__)
+        tests = quorum_tests_of(start.proof.protocol, start.proof.of, sorts[0])
+        lemmas = [x for x in tests if x in conditions.invariants_by_name]
+        if _are_proved(subject, start, [f"{x}/{y}" for x in actions for y in lemmas]):
+            return NO_COUNT
+        subject.begin_with(start := with_overrides(start, [_declare_majorities(sorts[0])]))
+    source = ProofSource(_as_argument(start), dropped=tuple(subject.given.unused))
+    result = subject.prove(source, subject.log_prover_settings)
+    if result.code in (ExitCode.HOLDS, ExitCode.VACUOUS):
+        return subject.conclude(subject.build_inference_result(source, result))
+    return Open("the base's lemmas do not suffice")
+
+
+def _declare_majorities(sort: type) -> Override:
+    line = f"    {DECLARATION} = {Majorities.__name__}({sort.__name__})"
+    homes = {Majorities.__name__: LANGUAGE, sort.__name__: sort.__module__}
+    return Override(DECLARATION, (line,), homes)
+
+
+def _as_argument(start: StartingProof) -> StartingProof:
+    """The triggers of the base's proof are chosen for its own code, and that prover needs none."""
+    return replace(start, proof=replace(start.proof, triggers="automatic"))
+
+
+def _uses_quorums(spec: n.Spec) -> bool:
+    return any(
+        isinstance(e, n.WholeSort) and isinstance(e.of, SubsetSort)
+        for action in spec.actions
+        for e in walk.subexpressions(action.body)
+    )
+
+
+def _list_counting_actions(conditions: VerificationConditions, sort: str) -> list[str]:
+    """Return the actions that compare a number of elements of the sort with a threshold."""
+    found = []
+    for action in filter(_may_count, conditions.spec.actions):
+        encoder = QueryEncoder(conditions, EncodingOptions(tags=False))
+        encoder.evaluator.collecting = True  # so that no set is left for lazy evaluation
+        with suppress(Unsupported):
+            encoder.action_cases(action)
+            if any(x.measure.of.name == sort for x in encoder.thresholds.found.values()):
+                found.append(action.name)
+    return found
+
+
+def _may_count(action: n.Action) -> bool:
+    """A threshold needs the size of something that is not stored, such as a sort or a list."""
+    sizes = (e.of for e in walk.subexpressions(action.body) if isinstance(e, n.Size))
+    return any(not isinstance(x, n.Attr | n.MapGet) or isinstance(x.sort, SetSort) for x in sizes)
+
+
+def _are_proved(subject: ProofSubject, start: StartingProof, obligations: Sequence[str]) -> bool:
+    """Return whether these hold for all quorums, as they do if the counts only steer timeouts."""
+    if not obligations:
+        return True
+    subject.begin_phase("testing whether any quorums will do")
+    conditions = generate_obligations(_as_argument(start).proof)
+    prover = ArgumentProver(conditions, replace(subject.log_prover_settings, thorough=False), {})
+    return all(
+        (prover.trivial_or_cached_result(x) or prover.prove_obligation(x)).status.holds
+        for x in conditions.select_obligations(obligations)
+    )
