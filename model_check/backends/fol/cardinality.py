@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from functools import reduce
 from itertools import combinations, combinations_with_replacement
@@ -226,15 +226,22 @@ def is_constant(e: n.Expr, bound: Collection[str] = ()) -> bool:
             return not is_field and all(is_constant(x, bound) for x in walk.children(e))
 
 
-def may_select_by_state(e: n.Expr) -> bool:
-    """Return whether a set's domains or filters read a field, or a local set. A node's own name
-    is stored in a field, but never changes."""
-    if isinstance(e, n.Attr) and e.name == "me":
-        return False
-    if isinstance(e, n.Fold) and e.op is n.FoldOp.SET:
-        return any(may_select_by_state(x) for g in e.generators for x in (g.domain, g.where) if x)
-    is_state = isinstance(e, n.Field) or (isinstance(e, n.Var) and isinstance(e.sort, SetSort))
-    return is_state or any(map(may_select_by_state, walk.children(e)))
+def may_select_by_state(e: n.Expr, may_local_select: Callable[[n.Var], bool]) -> bool:
+    """Return whether a set's domains or filters read a field, or a local set that may. A node's own
+    name is stored in a field, but never changes."""
+    parts = walk.children(e)
+    match e:
+        case n.Attr(_, "me"):
+            return False
+        case n.Field():
+            return True
+        case n.Var(_, SetSort()):
+            return may_local_select(e)
+        case n.Fold(n.FoldOp.SET):
+            parts = [x for g in e.generators for x in (g.domain, g.where) if x]
+        case _:
+            pass
+    return any(may_select_by_state(x, may_local_select) for x in parts)
 
 
 def is_whole_sort(counted: n.Expr) -> bool:

@@ -334,12 +334,39 @@ class CountEncoder:
         x = self._merge_equal_counts(x)
         if self._evaluator.is_node_code and self._placeholders(x)[1:]:
             x = self._with_sizes_of_peers(x)  # they are no electorate, as each node has its own
-            if self._compares_with_every_node(x) and (cases := self.list_usual_lengths(x)):
+            whole = self._with_complement(x)
+            if self._compares_with_every_node(whole) and (cases := self.list_usual_lengths(whole)):
                 result = self._encode_nonnegative_as_written(x)
                 for case, (value,) in cases:
                     result = t.ite(case, self.encode_nonnegative(value), result)
                 return result
         return self._encode_nonnegative_as_written(x)
+
+    def _with_complement(self, x: Term) -> Term:
+        """Rewrite ``ayes - noes`` to ``2 * ayes - (ayes + noes)``, if nobody is among both. Their
+        sum is then usually the size of the cluster."""
+        form = linear.normalise(x)
+        counts = sorted((y for y in form if y in self._counts), key=form.__getitem__)
+        if len(counts) != 2 or not form[counts[0]] < 0 < form[counts[1]]:
+            return x
+        noes, ayes = map(self._counts.__getitem__, counts)
+        if not self.are_summable(x) or noes.measure != ayes.measure:
+            return x
+        if ayes.measure is None or ayes.measure.weight is not ONE:
+            return x
+        if not _is_contradiction(t.alpha_normalise(t.conjunction(self._members(ayes, noes)))):
+            return x
+        both = t.fresh_variable("count", t.INT)
+        self._counts[both] = self._join(ayes, noes, n.UnionOf)
+        self._lengths.add(both)
+        return t.substitute(x, {counts[0]: t.add(both, counts[1], -1)})
+
+    def _members(self, *counts: _Count) -> list[Term]:
+        """Encode for each count that one arbitrary element is among those counted."""
+        assert counts[0].measure is not None
+        element = t.fresh_variable("x", counts[0].measure.element.sort)
+        found = (self._membership(c.keys, c.env)(element) for c in counts)
+        return [without_tags(self._evaluator.unfold(x)) for x in found]
 
     def _compares_with_every_node(self, x: Term) -> bool:
         """Return whether the length of a dict seems to stand for the size of a fixed cluster."""
@@ -389,11 +416,7 @@ class CountEncoder:
             a, b = self._counts[x], self._counts[y]
             if a.measure is None or a.measure != b.measure or abs(form[x]) != abs(form[y]):
                 return None
-            element = t.fresh_variable("x", a.measure.element.sort)
-            in_a, in_b = (
-                without_tags(self._evaluator.unfold(self._membership(c.keys, c.env)(element)))
-                for c in (a, b)
-            )
+            in_a, in_b = self._members(a, b)
             is_union = form[x] == form[y]
             stray = t.conjunction((in_b, in_a if is_union else t.negate(in_a)))
             if _is_contradiction(t.alpha_normalise(stray)):
@@ -458,13 +481,21 @@ class CountEncoder:
             measure = count.measure
             if measure is None or measure.weight is not ONE or not count.is_exact:
                 continue
-            if not cardinality.may_select_by_state(count.keys):
+            if not self._may_select_by_state(count.keys, count.env):
                 y = t.fresh_variable("x", measure.element.sort)
                 outside = t.negate(without_tags(self._membership(count.keys, count.env)(y)))
                 is_one = outside.op == "=" and [a for a in outside.args if y in a.free] == [y]
                 if is_one or outside is t.FALSE:
                     x = t.substitute(x, {placeholder: t.add(measure.total, t.int_literal(-is_one))})
         return x
+
+    def _may_select_by_state(self, e: n.Expr, env: SymbolicEnvironment) -> bool:
+        def may_local_select(x: n.Var) -> bool:
+            source, outer = self._evaluator.definition_of(x, env)
+            is_known = self._evaluator.is_node_code and source is not x
+            return not is_known or self._may_select_by_state(source, outer)
+
+        return cardinality.may_select_by_state(e, may_local_select)
 
     def _encode_by_literal(self, form: Linear) -> Term | None:
         """Encode a comparison of a size with a small literal; None for any other."""

@@ -45,11 +45,16 @@ while n < len(self.log):
     if 1 + len([p for p in peers if self.match_index[p] > n]) < (len(peers) + 1) // 2 + 1:
         break
     n += 1""",
+    "ayes against noes": """
+ayes = {s for s in Id if s == self.me or self.match_index[s] >= index}
+noes = {s for s in Id if s not in ayes}
+n = index if len(ayes) > len(noes) else 0""",
 }
 WRONG = {
     "median": ("(len(xs) - 1) // 2", "len(xs) // 2"),
     "length of the dict": ("others + 1 >", "others + 1 >="),
     "walk among the peers": ("[p] > n", "[p] >= n"),
+    "ayes against noes": ("> len(noes)", ">= len(noes)"),
 }
 STEERING = """
 def on_timeout(self, timer: str) -> None:
