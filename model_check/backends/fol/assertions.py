@@ -29,7 +29,7 @@ def fail(problem: Problem, span: Span) -> n.Expr:
 def is_loop_invariant(e: n.Expr) -> bool:
     """Return whether a partial expression asserts a loop invariant, whose span it then has."""
     problems = (Problem.INVARIANT_AT_ENTRY, Problem.INVARIANT_AFTER_ROUND)
-    return describe_problem(e) in (x.value for x in problems)
+    return describe_problem(e) in [x.value for x in problems]
 
 
 def describe_problem(e: n.Expr) -> str | None:
