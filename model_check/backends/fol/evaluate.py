@@ -955,12 +955,34 @@ class SymbolicEvaluator:
         """The functions that stand for ``max`` and ``min``."""
         return ExtremumEncoder(self.signature)
 
+    def _evaluate_end_of_sorted(self, e: n.Fold, env: SymbolicEnvironment) -> Value | None:
+        """Encode the ``min`` or ``max`` of a slice of a sorted list, which is at one of its ends.
+        Return None for any other extremum."""
+        g, *others = e.generators
+        if others or g.where or e.default or e.body != n.Var(g.name, g.sort):
+            return None
+        part, outer = self.definition_of(g.domain, env)
+        if not isinstance(part, n.Slice) or not (part.low or part.high):
+            return None
+        listed = self._computed_list(part.of, outer)
+        if (found := listed and lists.match_sorted(listed[0])) is None:
+            return None
+        if not isinstance(items := self.evaluate(g.domain, env), SeqValue):
+            return None
+        some = t.compare("<", t.int_literal(0), items.length)
+        self.add_definedness_obligation(some, e)
+        is_first = found[1] == (e.op is n.FoldOp.MAX)
+        end = items.at(t.int_literal(0) if is_first else t.add(items.length, t.int_literal(-1)))
+        return ite_value(some, end, self.unspecified_value(e.sort))
+
     def _evaluate_extremum(self, e: n.Fold, env: SymbolicEnvironment) -> Value:
         """Encode ``max`` or ``min``. Python evaluates the default even if it is not used."""
         if isinstance(e.body.sort, OptionSort):  # as its default is; a None cannot be compared
             e = replace(e, body=simplify(n.Unwrap(e.body, e.body.sort.of, span=e.span)))
         if not is_ordered(e.body.sort):
             self.raise_unsupported(e, f"the minimum or maximum of values of {e.body.sort}")
+        if (end := self._evaluate_end_of_sorted(e, env)) is not None:
+            return end
         families = [
             replace(f, value=self.evaluate(e.body, inner))
             for f, inner in self.symbolic_generator_bindings(e.generators, env)
@@ -973,8 +995,8 @@ class SymbolicEvaluator:
         )
         if _is_first_hit_or_end(e):  # the end is then just one more value, and the greatest
             assert e.default is not None
-            end = ElementFamily((), t.TRUE, self.evaluate(e.default, env))
-            return self.extremum_encoder.encode_first([*families, end], self.unfold)
+            last = ElementFamily((), t.TRUE, self.evaluate(e.default, env))
+            return self.extremum_encoder.encode_first([*families, last], self.unfold)
         if isinstance(e.default, n.Literal) and e.sort == INT:
             return encode(self.unfold, default=as_term(self.evaluate(e.default, env)))[1]
         some, found = encode(self.unfold)

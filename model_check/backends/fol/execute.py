@@ -22,7 +22,7 @@ from . import terms as t
 from .dependent_loops import rewrite_dependent_loop, rewrite_sorted_loop
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from .invariant_rule import LOOP_STATE, EncodedLoop, Point, cut_loop
-from .lists import match_list_of_order
+from .lists import match_list_of_order, match_sorted
 from .loop_rewriting import rewrite_loop
 from .loop_updates import LoopUpdates
 from .loop_variables import Block
@@ -386,9 +386,13 @@ class _SymbolicExecutor:
         """Yield the rewritings, each with whether to try it eagerly. None is the loop as it is."""
         yield None, False
         is_sorted = isinstance(s.domain.sort, SeqSort) and is_ascending(self.ev, s.domain, env)
+        listed = self.ev.definition_of(s.domain, env)[0]
         is_last_resort = self.ev.needs_listing(s.domain, env) or (
-            is_sorted and not match_list_of_order(self.ev.definition_of(s.domain, env)[0])
+            is_sorted and not match_list_of_order(listed)
         )
+        if self.ev.is_node_code and not is_sorted and match_sorted(listed):
+            if (once := rewrite_search_loop(s, env.names, any_exits=True)) is not None:
+                yield (once,), True
         block = rewrite_loop(s, env.names)
         if block is not None and not is_last_resort:
             yield block, False

@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from ...ir import nodes as n
+from ...ir import walk
 from ...ir.sorts import BOOL, INT, SeqSort
 from .lists import by_position
 
@@ -14,12 +15,15 @@ __all__ = ["rewrite_search_loop"]
 TRUE, FALSE = n.Literal(True, BOOL), n.Literal(False, BOOL)
 
 
-def rewrite_search_loop(s: n.Loop, outer: Collection[str]) -> n.Branch | None:
+def rewrite_search_loop(
+    s: n.Loop, outer: Collection[str], *, any_exits: bool = False
+) -> n.Branch | None:
     """Return a branch with the effect of such a loop over a sequence; None for any other loop.
-    ``outer`` are the locals in scope. The front end has made a flag of the ``break``."""
+    ``outer`` are the locals in scope. The front end has made a flag of the ``break``. With
+    ``any_exits``, the loop may break in several places."""
     match s.body:
         case (n.Branch(n.Var() as running, body, ()),) if isinstance(s.domain.sort, SeqSort):
-            test = _condition_of_break(body, running.name, outer)
+            test = _condition_of_break(body, running.name, outer, any_exits)
         case _:
             return None
     if test is None:
@@ -32,17 +36,28 @@ def rewrite_search_loop(s: n.Loop, outer: Collection[str]) -> n.Branch | None:
 
 
 def _condition_of_break(
-    body: Sequence[n.Stmt], running: str, outer: Collection[str]
+    body: Sequence[n.Stmt], running: str, outer: Collection[str], any_exits: bool
 ) -> n.Expr | None:
     """Return when a block breaks, provided that it has no effect otherwise."""
+
+    def of(block: Sequence[n.Stmt], names: Collection[str] = outer) -> n.Expr | None:
+        return _condition_of_break(block, running, names, any_exits)
+
     if body and body[-1] == n.Let(running, FALSE):
         return TRUE
     match body:
         case (n.Let(name, value), *rest) if name not in outer:
-            inner = _condition_of_break(rest, running, outer)
+            inner = of(rest)
             return inner and n.LetIn(name, value, inner, BOOL)
         case (n.Branch(test, then, orelse),) if not (then and orelse):
-            inner = _condition_of_break(then or orelse, running, outer)
+            inner = of(then or orelse)
             return inner and n.And((test if then else n.Not(test), inner))
+        case (n.Branch(test, then, orelse), *rest) if any_exits:
+            # The rest may read a local of this round, which the branch then must not assign.
+            read = {*outer, *walk.variable_names(rest)}
+            a, b, c = of(then, read), of(orelse, read), of(rest)
+            return a and b and c and n.Or((n.If(test, a, b, BOOL), c))
+        case () if any_exits:
+            return FALSE
         case _:
             return None

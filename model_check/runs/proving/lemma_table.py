@@ -48,7 +48,7 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
     if not conditions.is_argument:
         return []
     places = {x.name: str(x.span) for x in (*conditions.invariants, *conditions.steps)}
-    rows = []
+    rows: list[LemmaRow] = []
     for name in dict.fromkeys(
         (*conditions.invariant_order_indices, *places, conditions.definedness_label)
     ):

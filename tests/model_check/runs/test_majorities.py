@@ -49,12 +49,16 @@ while n < len(self.log):
 ayes = {s for s in Id if s == self.me or self.match_index[s] >= index}
 noes = {s for s in Id if s not in ayes}
 n = index if len(ayes) > len(noes) else 0""",
+    "least of the best": """
+xs = sorted([len(self.log)] + [self.match_index[s] for s in Id if s != self.me], reverse=True)
+n = min(xs[: len(Id) // 2 + 1])""",
 }
 WRONG = {
     "median": ("(len(xs) - 1) // 2", "len(xs) // 2"),
     "length of the dict": ("others + 1 >", "others + 1 >="),
     "walk among the peers": ("[p] > n", "[p] >= n"),
     "ayes against noes": ("> len(noes)", ">= len(noes)"),
+    "least of the best": ("min(xs", "max(xs"),
 }
 STEERING = """
 def on_timeout(self, timer: str) -> None:

@@ -159,6 +159,8 @@ k = 1; w = v; for m in self.log:;   if m.term > k:;     k = m.term;     w = m.va
 self.number = sorted(self.term.values())[(len(Node) - 1) // 2]
 xs = sorted((self.term[b] for b in Node), reverse=True); self.number = xs[len(xs) // 2]
 self.number = sorted([self.term[b] for b in self.group], reverse=True)[self.f]
+self.number = min(sorted((self.term[b] for b in Node), reverse=True)[: len(Node) // 2 + 1])
+xs = sorted(self.term.values()); self.number = min(xs[self.f :]) + 2 * max(xs[self.f : 3])
 for b in self.group:;   if b != a:;     self.heard[b] = v
 for m in self.log:;   if m.term > self.number:;     self.number = m.term;     break
 for i in range(len(self.log), 0, -1):;   if self.log[i - 1].term:;     self.number = i;     break

@@ -126,6 +126,11 @@ READ = {
     "  self.votes[k] = v",
     "the last index with a majority": COMMIT_RULE,
     "the first index with a majority": COMMIT_RULE + "\n  break",
+    "two breaks in a list": "for e in sorted({*r.entries, 3}, reverse=True):\n"
+    " if e < r.start:\n  self.last = e\n  break\n if e in self.log:\n  self.output(e)\n  break",
+    "two breaks and a local": "for e in sorted(r.entries, reverse=True):\n k = e\n"
+    " if e > r.start:\n  k = 1\n elif e == 1:\n  break\n"
+    " if k in self.log:\n  self.output(e)\n  break",
     "an entry from a helper": "for k in frozenset({0, 1}):\n self.best[k] = self.size()",
     "output the length": "for e in r.entries:\n self.log.append(e)\n self.output(len(self.log))",
     "a test before the limit": "while self.done != 1 and self.done < 2:\n self.done += 1",
