@@ -37,14 +37,15 @@ def list_kernels() -> Iterator[tuple[str, Callable[[str], bytes]]]:
     programs = (
         *(build_store_program(3, 3, 1, size).program for size in (0, 8, 16)),  # for any state
         assemble_cycle_kernel(),
-        Program(kernel.assemble_kernel(), kernel.FUNCTIONS),
         Program(bit_parallel.assemble_kernels(), bit_parallel.FUNCTIONS),
-        program_of_kernel(sampler_kernel()),
         program_of_kernel(calls_kernel()),
         program_of_step(tables_source()),
     )
     for program in programs:
         yield program.digest(), partial(compile_to_object, program, Tier.BEST)
+    reduced_search = Program(kernel.assemble_kernel(), kernel.FUNCTIONS)
+    for program in (reduced_search, program_of_kernel(sampler_kernel())):
+        yield program.digest(), partial(compile_to_object, program, Tier.FULL)
 
 
 def build_kernels(folder: Path = prebuilt.FOLDER) -> None:

@@ -5,6 +5,7 @@ Implementations are imported only when a command runs, so that ``--help`` is fas
 
 from __future__ import annotations
 
+import gc
 from typing import Any
 
 import click
@@ -37,6 +38,10 @@ from .arguments import (
     target_argument,
 )
 from .main_command import EXIT_CODES, main
+
+YOUNG_IN_CHECK = 2_000_000
+"""Takes the place of ``main_command.YOUNG``. Each stage for node code leaves its tables as cycles.
+They take about 100 MB together, and collecting them would take a twentieth of the check."""
 
 
 @main.command(epilog=EXIT_CODES, short_help="Model-check every reachable state.")
@@ -175,7 +180,10 @@ def check(steps: int | None = None, **given: Any) -> int:
         given["depth"] = steps + 1
     from .run_models import run_check  # noqa: PLC0415  # keeps --help quick
 
-    return run_check(Options(**given))
+    options = Options(**given)
+    if options.memory_bytes is None:  # the main command restores it
+        gc.set_threshold(YOUNG_IN_CHECK)
+    return run_check(options)
 
 
 @main.command(epilog=EXIT_CODES, short_help="Bounded model checking with Z3.")

@@ -419,9 +419,9 @@ def is_translated(model: Model, *, watches: bool = False) -> bool:
     """Whether the front end accepts the code of a cluster. For a campaign that ``watches``, the
     translation that it needs answers that too. **Errors** SpecError for a mistake."""
     with suppress(SpecError):
-        if not (watches and add_intermediate_properties(model)):
+        if (extended := add_intermediate_properties(model) if watches else None) is None:
             read(model.protocol, model)
-        if find_shared_object(model) is None:
+        if find_shared_object(extended or model) is None:
             return True
     verdict = check(Growth(model).model, limits=Limits(states=1))
     return raise_if_interrupted(verdict).evidence.remarks.is_translated

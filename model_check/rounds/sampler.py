@@ -148,7 +148,7 @@ class Sampler(ABC):
         map_bits = (2 * capacity.keys - 1).bit_length()  # the map stays half empty
         kernel = sampler_kernel()
         self.machine = Machine(
-            kernel._replace(end=kernel.end + (2 << map_bits)),
+            kernel._replace(end=kernel.end + (4 << map_bits)),  # for each size in turn
             source,
             values=capacity.values,
             heap_words=capacity.heap_words,
@@ -156,11 +156,8 @@ class Sampler(ABC):
             callback=callback,
         )
         self.words = words = self.machine.words
-        words[mem.MAP], words[mem.MAP_BITS], words[mem.MAP_ROOM] = (
-            kernel.end,
-            map_bits,
-            capacity.keys,
-        )
+        words[mem.MAP], words[mem.MAP_ROOM] = kernel.end, capacity.keys
+        words[mem.MAP_BITS], words[mem.MOST_MAP_BITS] = min(at.FIRST_TABLE_BITS, map_bits), map_bits
         self._columns: dict[int, Sequence[Column]] = {}
         self._reserve = capacity.heap_words // RESERVE
         words[at.HEAP_END] -= self._reserve
@@ -182,8 +179,8 @@ class Sampler(ABC):
         The two hash tables are half empty."""
         self.words[at.HEAP_END] += self._reserve
         if self._reserve:
-            self.words[at.INTERNED_ROOM] += 1 << self.words[at.INTERNED_BITS] - 2
-            self.words[mem.MAP_ROOM] += 1 << self.words[mem.MAP_BITS] - 2
+            self.words[at.INTERNED_ROOM] += 1 << self.words[at.MOST_INTERNED_BITS] - 2
+            self.words[mem.MAP_ROOM] += 1 << self.words[mem.MOST_MAP_BITS] - 2
         self._reserve = 0
 
     def set_rows(self, first_row: int, width: int) -> None:

@@ -1,5 +1,4 @@
-"""Compile functions of a generated program to an object file, at one of three optimisation
-tiers."""
+"""Compile functions of a generated program to an object file, at one of the optimisation tiers."""
 
 from __future__ import annotations
 
@@ -34,12 +33,12 @@ class Program(NamedTuple):
 
 
 def compile_to_object(program: Program, tier: Tier, cpu: str | None = None) -> bytes:
-    """Compile a program for one of LLVM's processors, or for this one. Only the best tier includes
+    """Compile a program for one of LLVM's processors, or for this one. Only the best tiers include
     the code that a program guards with ``TUNED``. **Errors** Unsupported."""
     from .emit import to_llvm  # noqa: PLC0415  # loads LLVM
 
     source = program.source
-    if tier is not Tier.BEST:
+    if tier < Tier.BEST:
         source = source.replace("\nTUNED = 1\n", "\nTUNED = 0\n")
     if tier is Tier.QUICK and EXECUTIONS in program.parameters:
         heads = rf"(?m)^( *)(?:def {program.exported[0]}\(|while ).*:\n"

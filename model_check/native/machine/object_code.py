@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
 from enum import IntEnum
 from functools import cache
@@ -32,6 +33,8 @@ class Tier(IntEnum):
     FAIR = 1
     """Values stay in registers: most of the possible gain, for a fifth of the best tier's cost."""
     BEST = 2
+    FULL = 3
+    """All of LLVM's level 2, with vectors. It pays only in a kernel that is built ahead of time."""
 
 
 PASSES: tuple[Callable[[Any], None], ...] = (
@@ -73,11 +76,17 @@ def compile_assembly(
     assembly: str, tier: Tier, *, inlined: bool = False, cpu: str | None = None
 ) -> bytes:
     """Compile assembly to an object file, for one of LLVM's processors or for this one."""
-    llvm, target = import_llvm(), create_target_machine(tier.value, cpu)
+    llvm, target = import_llvm(), create_target_machine(min(tier.value, 2), cpu)
+    if tier is Tier.FULL:  # or loops become calls of the C library, which is not linked
+        assembly = re.sub(r"(?m)^(define .*) \{$", r'\1 "no-builtins" {', assembly)
     module = llvm.parse_assembly(assembly)
     module.verify()
-    if inlined or tier is not Tier.QUICK:
-        options = llvm.create_pipeline_tuning_options(speed_level=2)
+    options = llvm.create_pipeline_tuning_options(speed_level=2)
+    if tier is Tier.FULL:
+        options.loop_vectorization, options.loop_unrolling = True, False  # most loops are short
+        builder = llvm.create_pass_builder(target, options)
+        builder.getModulePassManager().run(module, builder)
+    elif inlined or tier is not Tier.QUICK:
         passes = llvm.create_new_module_pass_manager()
         for add in PASSES if tier is Tier.BEST else PASSES[:4]:
             add(passes)

@@ -14,9 +14,8 @@ from .layout import M
 
 GOLDEN_RATIO = 0x9E3779B97F4A7C15
 ADDRESS_BITS = 32
-"""A slot of the table has an address in its low bits, and the low bits of the hash above them."""
+"""A slot of the table has an address in its low bits, and the high bits of the hash above them."""
 ADDRESS_MASK = (1 << ADDRESS_BITS) - 1
-CHECK_MASK = (1 << 63 - ADDRESS_BITS) - 1
 SMALL_FACTOR = 1 << 30
 """The product of two ints below this cannot be too large."""
 
@@ -88,6 +87,23 @@ def insert(base: int, word: int, may_repeat: int) -> int:
     return 0
 
 
+def double_interned() -> int:
+    """Move the values to a table of twice the size, which lies behind the present one. A table for
+    the most values would give each its own line of the processor's cache."""
+    old = M[at.INTERNED]
+    table = old + (1 << M[at.INTERNED_BITS])
+    bits = M[at.INTERNED_BITS] + 1
+    for place in range(old, table):
+        if M[place]:
+            slot = M[place] >> 63 - bits
+            while M[table + slot]:
+                slot = slot + 1 & (1 << bits) - 1
+            M[table + slot] = M[place]
+    M[at.INTERNED] = table
+    M[at.INTERNED_BITS] = bits
+    return 0
+
+
 def intern(base: int) -> int:
     """Pop the words from ``base`` on, and return the one value that has them as its items."""
     size = M[at.TOP] - base
@@ -99,7 +115,7 @@ def intern(base: int) -> int:
         code = mix(code, M[base + i])
     table = M[at.INTERNED]
     slot = code >> 63 - M[at.INTERNED_BITS]
-    check = code & CHECK_MASK
+    check = code >> ADDRESS_BITS
     while M[table + slot]:
         value = M[table + slot] & ADDRESS_MASK
         if M[table + slot] >> ADDRESS_BITS == check and M[value] == size:
@@ -110,9 +126,13 @@ def intern(base: int) -> int:
     if not value or not M[at.INTERNED_ROOM]:
         return fail(at.FULL)
     M[at.INTERNED_ROOM] -= 1
+    M[at.INTERNED_COUNT] += 1
     M[table + slot] = check << ADDRESS_BITS | value
     M[value] = size
     copy(base, value + 1, size)
+    is_half_full = M[at.INTERNED_COUNT] >> M[at.INTERNED_BITS] - 1
+    if is_half_full and M[at.INTERNED_BITS] < M[at.MOST_INTERNED_BITS]:
+        double_interned()
     return value
 
 

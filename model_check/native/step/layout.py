@@ -38,6 +38,8 @@ HASH_MASK = (1 << 63) - 1
 """A hash is cut to 63 bits, so that native code and Python compute the same one."""
 MOST_MEMBERS = 62
 """The size of the largest sort whose sets are masks, and so the largest number of nodes."""
+FIRST_TABLE_BITS = 10
+"""A hash table begins with 2 ** this many slots, and doubles whenever it is half full."""
 MOST_ITERATIONS = 1 << 22
 """All loops over ranges in one call of the program get this many, so that no call hangs."""
 
@@ -72,6 +74,8 @@ FREE = reserve()  # the first free word of the heap
 HEAP_END = reserve()
 INTERNED = reserve()  # the address of a hash table of all values, with linear probing
 INTERNED_BITS = reserve()  # it has 2 ** this many slots
+MOST_INTERNED_BITS = reserve()
+INTERNED_COUNT = reserve()
 INTERNED_ROOM = reserve()  # how many more values it takes
 ITERATIONS_LEFT = reserve()
 PATH = reserve()  # a bit for each branch that the latest step took, modulo MOST_MEMBERS

@@ -153,6 +153,9 @@ class Machine:
     is allocated. ``callback`` is the program's ``ask_python``. **Errors** Unsupported.
     """
 
+    addresses: Mapping[str, int]
+    """In native code, those of ``M`` and of the exported functions."""
+
     def __init__(
         self,
         kernel: Kernel,
@@ -164,13 +167,15 @@ class Machine:
         callback: Callback | None = None,
     ) -> None:
         bits = (2 * values - 1).bit_length()  # the table stays half empty
-        first_free = kernel.end + (1 << bits)
+        heap_end = kernel.end + heap_words
+        table_words = 2 << bits if is_native else 0  # for each size in turn; CPython has a dict
         self._interruption, self._callback = Interruption(), callback
         link = self._link_native if is_native else self._link_interpreted
-        self.words, self._functions = link(kernel, step_source, first_free + heap_words)
-        self.words[at.TOP], self.words[at.FREE] = at.STACK, first_free
-        self.words[at.HEAP_END] = first_free + heap_words
-        self.words[at.INTERNED], self.words[at.INTERNED_BITS] = kernel.end, bits
+        self.words, self._functions = link(kernel, step_source, heap_end + table_words)
+        self.words[at.TOP], self.words[at.FREE] = at.STACK, kernel.end
+        self.words[at.HEAP_END] = self.words[at.INTERNED] = heap_end
+        self.words[at.INTERNED_BITS] = min(at.FIRST_TABLE_BITS, bits)
+        self.words[at.MOST_INTERNED_BITS] = bits
         self.words[at.INTERNED_ROOM] = values
 
     def _link_interpreted(
@@ -193,7 +198,7 @@ class Machine:
         imports = {name: ctypes.addressof(x) for name, x in cells.items()}
         own = load_object(_compile(programs[0], is_kernel=True), imports)
         step = load_object(_compile(programs[1], is_kernel=False), imports)
-        memory = NativeMemory(size, sparse=True)
+        memory = NativeMemory(size)
         callback = CALLBACK(_catching(self._callback, self._interruption))
         addresses = {x: own.get_function_address(f"lent_{x}") for x in _runtime()}
         addresses |= {x: step.get_function_address(x) for x in STEP_FUNCTIONS}
@@ -202,6 +207,7 @@ class Machine:
         addresses["ask_python"] = ctypes.cast(callback, ctypes.c_void_p).value
         for name, cell in cells.items():
             cell.value = addresses[name]
+        self.addresses = addresses
         self._alive: tuple[object, ...] = cells, own, step, memory, callback
         functions = {x: bind_function(addresses[x]) for x in (*kernel.exported, "intern")}
         return memory.view(0, 8 * size).cast("q"), functions

@@ -22,6 +22,7 @@ from .containers import (
     find_slot,
     is_unseen,
     least_priority,
+    prefetch_slot,
 )
 from .records import Cell, Feature, Items, Vector
 from .state import save, steps_of
@@ -54,6 +55,10 @@ def cells_of(archive: int, length: int) -> int:
     return mem.ARCHIVES + archive * mem.ARCHIVE_WORDS + 1 + length * Vector.WORDS
 
 
+def prefetch_outline(archive: int, outline: int) -> int:
+    return prefetch_slot(mem.KEY_OF_OUTLINE, mix(outline, archive) >> 3)
+
+
 def add_outline(archive: int, length: int, outline: int, weight: int) -> int:
     """Show an archive the current state, and return whether that has made a new cell."""
     lengths = mem.ARCHIVES + archive * mem.ARCHIVE_WORDS
@@ -65,9 +70,10 @@ def add_outline(archive: int, length: int, outline: int, weight: int) -> int:
     cell = M[slot]
     if cell:
         Cell(cell).visits += 1
-        known = steps_of(Cell(cell).snapshot)
+        known = Cell(cell).steps
         if M[mem.STEPS] < known or (M[mem.STEPS] == known and not below(REPLACES_EQUAL)):
             Cell(cell).snapshot = save()
+            Cell(cell).steps = M[mem.STEPS]
         return 0
     if has_room or is_unseen(code):
         M[mem.LAST_NEW_ROUND] = M[mem.ROUNDS]
@@ -77,6 +83,7 @@ def add_outline(archive: int, length: int, outline: int, weight: int) -> int:
     M[slot] = cell
     M[lengths] |= 1 << length
     Cell(cell).snapshot = save()
+    Cell(cell).steps = M[mem.STEPS]
     Cell(cell).weight = weight
     return 1
 
@@ -96,7 +103,7 @@ def choose_length(lengths: int) -> int:
 
 
 def effort_of(cell: int) -> int:
-    return (Cell(cell).visits + VISIT) * cost_of(Cell(cell).snapshot)
+    return (Cell(cell).visits + VISIT) * (Cell(cell).steps + BASE_COST)
 
 
 def choose_by_outline(archive: int) -> int:

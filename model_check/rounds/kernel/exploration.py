@@ -20,6 +20,7 @@ from .archives import (
     choose_by_outline,
     count_feature,
     occurrences_of,
+    prefetch_outline,
 )
 from .choices import chance
 from .containers import dequeue, enqueue, extend_vector, is_unseen
@@ -72,6 +73,9 @@ TAKEOVER_PERCENT = 25
 """Takeovers and the runs from near misses get at most this part of the work."""
 LONGEST_TAKEN_OVER = 5
 """Each takeover lengthens a log, and so leads to a new outline. This ends that chain."""
+MOST_OUTPUTS = 16
+"""The outlines do not tell larger numbers of outputs apart. A node that outputs a counter would
+otherwise make a new outline in every round, and its runs would grow without end."""
 RUNS_FROM_NEAR_MISS = 4
 """Besides the takeovers, for a violation that needs a late message or a restart."""
 CONFLICT = 5
@@ -131,12 +135,14 @@ def record(announced: int) -> int:
         extend_vector(mem.NEW_PATHS, save())
     history = summarise_calls()
     calls = history & (1 << at.HISTORY_BITS) - 1
-    public = mix(history, M[M[at.ANNOUNCED]])
+    public = mix(history, min(M[M[at.ANNOUNCED]], MOST_OUTPUTS))
     news = 0
-    weight = 1
     for detail in range(mem.DETAILS):
         outline_state(detail)
-        weight = CONFLICT if M[mem.HAS_CONFLICT] else 1
+        prefetch_outline(detail, mix(M[mem.OUTLINES + detail], public))
+    copies = least_copies(M[at.ANNOUNCED])
+    weight = CONFLICT if M[mem.HAS_CONFLICT] else 1
+    for detail in range(mem.DETAILS):
         length = max(M[mem.OUTLINE_LENGTHS + detail], calls)
         news |= add_outline(detail, length, mix(M[mem.OUTLINES + detail], public), weight) << detail
     length = M[mem.OUTLINE_LENGTHS]
@@ -145,7 +151,6 @@ def record(announced: int) -> int:
     if news & 3:  # short runs with little data are probed first, and the coarsest outlines
         cost = M[mem.STEPS] * max(2, length) * (1 if news & 1 else 2)
         enqueue(mem.UNPROBED, div(cost, weight), save())
-    copies = least_copies(M[at.ANNOUNCED])
     is_short = M[mem.TRIES_TAKEOVERS] and length - M[mem.FIRST_LENGTH] <= LONGEST_TAKEN_OVER
     inboxes = outline_inboxes() if is_short and M[at.ANNOUNCED] else 0
     outline = mix(inboxes if inboxes else M[mem.OUTLINES], public)

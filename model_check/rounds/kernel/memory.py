@@ -99,12 +99,14 @@ NUMBER_SHIFT = 6
 # --------------------------------------------------------------------------------------- the guides
 MAP = reserve()  # the address of a hash table of pairs `key, value`
 MAP_BITS = reserve()
+MOST_MAP_BITS = reserve()
+MAP_COUNT = reserve()
 MAP_ROOM = reserve()
 KEY_OF_PART, KEY_OF_FEATURE, KEY_OF_OUTLINE, KEY_OF_ITEMS, KEY_OF_ANSWER = range(1, 6)
 SPARE_SLOT = reserve()  # stands in for a slot of a full table
 
 SEEN_BITS = 22
-SEEN = reserve(1 << SEEN_BITS - 5)  # a Bloom filter with one hash, and 32 bits in each word
+SEEN = reserve(1 << SEEN_BITS - 6)  # a Bloom filter with one hash
 
 DETAILS = 3  # the outlines have: stored data; also modes and stored ballots; all fields
 OUTLINES = reserve(DETAILS)

@@ -79,6 +79,7 @@ class Cell(Record):
     """What an archive keeps for one outline."""
 
     snapshot: int
+    steps: int  # of the snapshot, which is seldom in the processor's cache
     visits: int
     weight: int
 

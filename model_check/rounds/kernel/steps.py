@@ -10,7 +10,7 @@ from ...native.step.heap import are_equal, copy, mix
 from ...native.step.layout import M
 from . import memory as mem
 from .choices import random_bits
-from .containers import append_once, is_unseen
+from .containers import append_once, is_unseen, prefetch_seen
 from .features import action_of, add_features_of_step, describe_input
 from .records import Items, Part
 from .state import (
@@ -113,14 +113,14 @@ def undo_described(event: int) -> int:
     return undo(event)
 
 
-def is_new_step(event: int) -> int:
-    """Whether the node has not had this event in this state before, with this outcome. Features
-    are counted only for such steps, so that a count says in how many ways a feature can occur."""
-    node = event & at.NODE_MASK
+def hash_step(event: int) -> int:
+    """Hash an event with the fields of its node before and after it. Features are counted only for
+    a new such step, so that a count says in how many ways a feature can occur."""
+    row = row_of(event & at.NODE_MASK)
     code = mix(event, M[at.ANNOUNCED + at.OTHER] != 0)
-    for i in range(M[columns_of(node)]):
-        code = mix(code, M[mem.OLD_PARTS + i] << 31 ^ M[parts_of(node) + i])
-    return is_unseen(code)
+    for field in range(row + 2, row + M[at.ROW_WIDTH]):
+        code = mix(code, mix(0, M[field + at.OTHER]) ^ M[field] & at.HASH_MASK)
+    return code
 
 
 def commit(event: int, sends: int) -> int:
@@ -136,13 +136,15 @@ def commit(event: int, sends: int) -> int:
     M[mem.STEPS_TAKEN] += 1
     if M[at.STATUS]:
         return 0
+    step = hash_step(event)
+    prefetch_seen(step)
     for i in range(M[mem.FIRST_SENT], M[at.SENT_COUNT]):
         append_once(sends, M[at.SENT + i])
     if action_of(event) in (at.TICK, at.OWN):
         describe_all_nodes()
         return 1
     M[mem.STORED_NEW_DATA] = describe_step(event & at.NODE_MASK)
-    if is_new_step(event):
+    if is_unseen(step):
         add_features_of_step(event)
         M[mem.HAS_NEW_PATH] |= is_unseen(mix(describe_input(event), M[at.PATH]))
     if M[mem.CHANGES_ALL]:

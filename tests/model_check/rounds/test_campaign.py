@@ -7,9 +7,10 @@ from functools import partial
 
 import pytest
 
+from ballotproof import Cluster, Durable, Model, Node, TotalOrder, invariant
 from ballotproof.model_check.answers.replay import replay
 from ballotproof.model_check.native.step.compiled_node import compile_steps
-from ballotproof.model_check.rounds.campaign import Campaign, search_by_rounds
+from ballotproof.model_check.rounds.campaign import Campaign, Shard, search_by_rounds
 from ballotproof.model_check.rounds.confirmation import confirm
 from ballotproof.model_check.rounds.instances import Growth
 from ballotproof.model_check.rounds.scripts import format_script, parse_script, play, write_script
@@ -37,7 +38,7 @@ BASES = {
         ("NoWriteBack", "linearizable", 3),
         ("ShortPromise", "one_holder", 3),
         ("StaleMatch", "state_machine_safety", 3),
-        ("StaleReply", "state_machine_safety", 4),
+        ("StaleReply", "state_machine_safety", 3),
     ],
 )
 def test_a_deep_bug_is_found_and_its_run_is_real(bug, name, least_nodes):
@@ -89,3 +90,31 @@ def test_a_seed_gives_the_same_search_in_any_process():
 def test_untranslated_code_is_sampled_on_tables():
     sampling = search_by_rounds(BUGS["LastReport"], is_translated=False)
     assert (sampling.failure.violation.name, sampling.validated) == ("agreement", 0)
+
+
+class Replica(TotalOrder): ...
+
+
+class Rotating(Node[Replica, int, int]):
+    view: Durable[int] = 0
+
+    def on_request(self, request: bool) -> None:
+        self.view += 1
+        self.send(sorted(Replica)[self.view % len(Replica)], self.view)
+
+    def on_message(self, sender: Replica, message: int) -> None:
+        self.output(message)
+
+
+class Views(Cluster[Rotating]):
+    @invariant
+    def one_leader_per_view(self) -> bool:
+        return all(a == b for a, v in self.outputs for b, w in self.outputs if v == w)
+
+
+def test_takeovers_end_although_a_node_outputs_a_counter():
+    model = Model(name="views", protocol=Views, sizes={Replica: 3})
+    shard = Shard(0, 3, 0, 800_000, 0, tries_takeovers=True)
+    result = Campaign([model], is_translated=True).search_shard(shard)
+    assert (result.script, result.fallback) == (None, "")
+    assert 16 < result.longest < 300

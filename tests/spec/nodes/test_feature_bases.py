@@ -100,19 +100,12 @@ def test_three_processes_go_on_after_all_are_killed(base, tmp_path):
 TRACKED = Path(__file__).parents[2] / "data" / "base_bugs"
 STALLS = ("empty_log_term", "learner_vote", "removed_leader")
 BUGS = sorted(x.stem.removesuffix("_bug") for x in TRACKED.glob("*_bug.py"))
-MISSED = ("pending_in_snapshot", "purged_config")
-KNOWN_MISS = pytest.mark.xfail(
-    reason="the sampling seldom combines a snapshot with two changes of members",
-    raises=AssertionError,
-    strict=False,  # a lucky seed finds one
-)
+DEEPEST = ("pending_in_snapshot", "purged_config")
 
 
-@pytest.mark.nightly(*STALLS, *MISSED)
+@pytest.mark.nightly(*STALLS, *DEEPEST)
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "name", [pytest.param(x, marks=KNOWN_MISS if x in MISSED else ()) for x in BUGS]
-)
+@pytest.mark.parametrize("name", BUGS)
 def test_a_bug_from_a_tracker_is_found(name, tmp_path):
     text = (TRACKED / f"{name}_bug.py").read_text("utf-8")
     code, said = run_on(text, tmp_path, "check")

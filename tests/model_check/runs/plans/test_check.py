@@ -260,7 +260,8 @@ def test_an_interrupted_comparison_prints_its_finished_parts(monkeypatch):
 
 
 @pytest.mark.critical
-def test_the_cache_sees_a_file_that_a_memoised_function_has_read():
+def test_the_cache_sees_a_file_that_a_memoised_function_has_read(monkeypatch):
+    monkeypatch.setenv("BALLOTPROOF_EFFORT", "0.1")  # a hundredth finds the bug only by luck
     shutil.copytree(DATA / "memo", ".", dirs_exist_ok=True)
     words = [sys.executable, "-m", "ballotproof", "ci", "election.py"]
     assert subprocess.run(words, check=False).returncode == 0
