@@ -41,7 +41,7 @@ from .search import (
 )
 from .system import LivenessInstance, State, SystemWithPredicateLiveness, TemporalOperator
 
-__all__ = ["DeadEndSearch", "RecoverySteps", "SelectedSteps"]
+__all__ = ["STATES_ASIDE", "DeadEndSearch", "Facts", "Recovery", "RecoverySteps", "SelectedSteps"]
 
 MOST_STATES, MOST_UNBOUNDED_STATES = 300_000, 30_000
 """One recovery is given up after this many states, with a bound and without one."""
@@ -107,7 +107,7 @@ class SelectedSteps:
         return message in received or ends_of(message)[1] in self._down
 
 
-class _Facts(NamedTuple):
+class Facts(NamedTuple):
     """Functions of a state, whose results all recoveries share."""
 
     is_goal: Callable[[State], bool]
@@ -139,13 +139,13 @@ class DeadEndSearch:
                     return False
             return True
 
-        facts = _Facts(
+        facts = Facts(
             cache(lambda state: evaluate(claim, state)[1]),
             cache(is_within),
             cache(lambda state: events.traffic.drop(state, _always)),
         )
         self._recoveries = [
-            _Recovery(events, x, make_steps(x), facts) for x in events.all_choices_of_down()
+            Recovery(events, x, make_steps(x), facts) for x in events.all_choices_of_down()
         ]
         # Without messages that delay or vanish, further nodes that are up only add ways to a goal.
         hardest = len(events.choices_of_down()) if self._drops_nothing else None
@@ -233,10 +233,10 @@ class DeadEndSearch:
                     visit(target, pair)
 
 
-class _Recovery:
+class Recovery:
     """The steps after faults have ended, while the nodes ``down`` do nothing."""
 
-    def __init__(self, events: Events, down: Nodes, steps: RecoverySteps, facts: _Facts) -> None:
+    def __init__(self, events: Events, down: Nodes, steps: RecoverySteps, facts: Facts) -> None:
         self._events, self._down, self._steps = events, down, steps
         self._is_goal, self._is_within, self._without_messages = facts
         self._environment = events.environment

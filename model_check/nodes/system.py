@@ -265,6 +265,9 @@ class TabulatedSystem:
     def satisfies(self, state: State, constraint: str) -> bool:
         return self._holds(self._constraints[constraint], state)
 
+    def constraint_named(self, name: str) -> Predicate:
+        return self._constraints[name]
+
     def is_terminal(self, state: State) -> bool:
         return any(self._holds(self.predicates[x], state) for x in self._terminals)
 

@@ -21,6 +21,15 @@ pytestmark = pytest.mark.critical
 MOST_STATES = 300
 
 
+def map_successors(search):
+    """Return the states that a search has expanded, each with its successors among them."""
+    shown = {x: search.packed.unpack(x) for x in search._states[: search._expanded]}
+    return {
+        state: [shown[x] for x in search._list_targets(packed)[1] if x in shown]
+        for packed, state in shown.items()
+    }
+
+
 def compare(model):
     """Return how both searches end. Each has its own tables, which number the states alike."""
     context = SearchContext(Limits(states=MOST_STATES))
@@ -38,7 +47,7 @@ def compare(model):
             if not (wanted.halted and name in ("states", "levels")):  # the last one is not stored
                 assert getattr(found, name) == getattr(wanted, name), (model, name)
         assert [x.name for x in found.findings] == [x.name for x in wanted.findings]
-        past = search.map_successors()
+        past = map_successors(search)
         assert [*map(other.show, past)] == [*map(one.show, wanted.expanded)]
         for state, targets in past.items():
             assert {*targets} == {x.target for x in other.successors(state)} & past.keys()
