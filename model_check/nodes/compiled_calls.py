@@ -17,7 +17,7 @@ from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.values import Universe
 from ..native.step.compiled_node import Answer, CompiledNode, Converter, compile_handlers
-from .determinism import DeterminismChecks
+from .determinism import OrderChecks
 from .effects import Call, Effects, Fields, Input, NativeCodeDisagrees
 from .handlers import EMPTY, NO_EFFECT
 from .local_graph import LocalGraph
@@ -36,7 +36,10 @@ def use_compiled_handlers(
     """Let native code make the calls of these tables, unless each has to try several orders of a
     set. ``compiled`` is a model with the same node classes whose program has been compiled already.
     With one, the search is taken to be brief, and native code pays from the first call on."""
-    if type(graph.checks) is not DeterminismChecks:
+    checks = graph.checks
+    if not checks.is_translated or (
+        type(checks) is OrderChecks and checks.has_place_in(graph.classes)
+    ):
         return
     handlers, first = graph.handlers, CALLS_BEFORE_COMPILING if compiled is None else 0
 
@@ -47,7 +50,7 @@ def use_compiled_handlers(
         with suppress(SpecError, Unsupported):
             program = compile_handlers(compiled or model)
             node = CompiledNode(program, model, universe, is_brief=compiled is not None)
-            handlers.compiled = CompiledCalls(graph, node).call
+            handlers.compiled = CompiledCalls(graph, node)
         return call() if handlers.compiled is None else handlers.compiled(fields, given, call)
 
     handlers.compiled = compile_when_it_pays
@@ -78,7 +81,7 @@ class CompiledCalls:
     """The calls of one instance. ``used`` counts those that Python has not made."""
 
     def __init__(self, graph: LocalGraph, node: CompiledNode) -> None:
-        self._graph, self._node, self.used = graph, node, 0
+        self._graph, self.node, self.used = graph, node, 0
         self._words_of = words_of = cache(partial(_Words, copy=graph.values.copy))
         self._messages, self._timers = words_of(node.message), words_of(node.timer)
         self._outputs, self._replies = words_of(node.output), words_of(node.reply)
@@ -89,8 +92,9 @@ class CompiledCalls:
         ]
         self._events: dict[Input, int] = {}
         self._compared_paths = set[tuple[str, int]]()
+        self._translated: dict[tuple[int, int], tuple[list[Effects], list[int]]] = {}
 
-    def call(self, fields: Fields, given: Input, in_python: Call) -> list[Effects]:
+    def __call__(self, fields: Fields, given: Input, in_python: Call) -> list[Effects]:
         """Return the effects of a call, and list the slots that it depends on in ``nodes.reads``.
 
         **Errors** NativeCodeDisagrees.
@@ -98,50 +102,83 @@ class CompiledCalls:
         place = self._places[fields[0]]
         if (answer := self._ask(place, fields, given)) is None:
             return in_python()
-        found, path = None, (given.handler, answer.path)
-        if path in self._compared_paths and self._graph.handlers.calls % REPEAT_EVERY:
-            found = self._translate(place, fields, answer)
-        if found is not None:
-            self.used += 1
-            self._graph.nodes.reads += self._list_reads(place, answer)
-            return found
-        found = in_python()
+        is_repeated = not self._graph.handlers.calls % REPEAT_EVERY
+        if is_repeated or (known := self._translate_if_trusted(place, given, answer)) is None:
+            return self._compare(fields, given, answer, in_python())
+        self.used += 1
+        self._graph.nodes.reads += known[1]
+        return known[0]
+
+    def find_trusted_answer(
+        self, fields: Fields, given: Input
+    ) -> tuple[int, list[Effects], list[int]] | None:
+        """Return the word of a call's answer, its effects and the slots that it reads; None if
+        Python has to make the call."""
+        place = self._places[fields[0]]
+        if (answer := self._ask(place, fields, given)) is None:
+            return None
+        known = self._translate_if_trusted(place, given, answer)
+        return known and (answer.word, *known)
+
+    def repeat_in_python(self, fields: Fields, given: Input) -> None:
+        """**Errors** NativeCodeDisagrees."""
+        if (answer := self._ask(self._places[fields[0]], fields, given)) is not None:
+            self._compare(fields, given, answer, self._graph.handlers.call_in_python(fields, given))
+
+    def _compare(
+        self, fields: Fields, given: Input, answer: Answer, found: list[Effects]
+    ) -> list[Effects]:
         with suppress(Unsupported):  # a value has no word, so native code should not have answered
-            if self._agree(place, fields, answer, found) or self._node.is_full:
-                self._compared_paths.add(path)
+            if self._agree(self._places[fields[0]], fields, answer, found) or self.node.is_full:
+                self._compared_paths.add((given.handler, answer.path))
                 return found
         raise NativeCodeDisagrees
 
-    def _ask(self, place: int, fields: Fields, given: Input) -> Answer | None:
-        node, (handler, sender, value) = self._node, given
+    def list_slots(self, place: int) -> list[int]:
+        """Return the slot of each of a node's fields, in the order of compiled code."""
+        return [x.slot for x in self._columns[place]]
+
+    def encode(self, fields: Fields, given: Input) -> tuple[list[int], int] | None:
+        """Return the words of a node's fields and its input; None if the call is not compiled."""
+        node, (handler, sender, value) = self.node, given
         if handler not in node.inputs:
             return None
         try:
             if (event := self._events.get(given)) is None:
                 word = self._words_of(node.inputs[handler])[value]
                 event = self._events[given] = node.make_event(handler, max(sender, 0), word)
-            row = [words[fields[slot]] for slot, words in self._columns[place]]
+            columns = self._columns[self._places[fields[0]]]
+            return [words[fields[slot]] for slot, words in columns], event
         except Unsupported:
             return None
-        return node.call(place, row, event)
+
+    def _ask(self, place: int, fields: Fields, given: Input) -> Answer | None:
+        words = self.encode(fields, given)
+        return words and self.node.call(place, *words)
+
+    def _translate_if_trusted(
+        self, place: int, given: Input, answer: Answer
+    ) -> tuple[list[Effects], list[int]] | None:
+        if (given.handler, answer.path) not in self._compared_paths:
+            return None
+        if (known := self._translated.get((place, answer.word))) is None:
+            if (found := self._translate(place, answer)) is not None:
+                known = found, self._list_reads(place, answer)
+                self._translated[place, answer.word] = known
+        return known
 
     def _list_reads(self, place: int, answer: Answer) -> list[int]:
         """A message names its sender, so it depends on ``me``."""
         columns = self._columns[place]
         return [columns[x].slot for x in answer.reads] + [0] * bool(answer.sends)
 
-    def _translate(self, place: int, fields: Fields, answer: Answer) -> list[Effects] | None:
+    def _translate(self, place: int, answer: Answer) -> list[Effects] | None:
         """Return an answer with numbers for its words; None if one of them is new."""
         if not answer.is_taken:
             return []
         columns, timers = self._columns[place], dict(answer.timers)
         try:
-            writes = [
-                (columns[i].slot, number)
-                for i, word in answer.writes
-                if (number := columns[i].words.numbers[word]) != fields[columns[i].slot]
-                or i not in answer.reads
-            ]
+            writes = [(columns[i].slot, columns[i].words.numbers[x]) for i, x in answer.writes]
             sends = [(place, to, self._messages.numbers[x]) for to, x in answer.sends]
             delays = [(self._timers.numbers[x], ms) for x, ms in timers.items()]
             outputs = [self._outputs.numbers[x] for x in answer.outputs]

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .effects import Effects
-from .local_graph import Edge, Label, LocalGraph
+from .local_graph import Edge, LocalGraph
 
-__all__ = ["Step", "find_steps"]
+__all__ = ["Step", "find_steps", "list_steps"]
 
 Step = tuple[int, Sequence[tuple[int, int]]]
 """The number of a batch of messages, and the new values of some slots."""
@@ -21,11 +21,18 @@ def find_steps(graph: LocalGraph, local: int, message: int) -> tuple[list[Step],
     return the slots on which they depend, apart from ``me``."""
     if message < 0:
         return _find_spontaneous_steps(graph, local)
-    given = graph.input_of(Label("receive", message))
-    assert given is not None
     graph.enabled.add("receive")
-    state, steps = graph.states[local], list[Step]()
-    outcomes, reads = graph.handlers.flat_effects(state, given)
+    state = graph.states[local]
+    outcomes, reads = graph.handlers.flat_effects(state, graph.input_of_message(message))
+    steps, host_slots = list_steps(graph, state, outcomes)
+    return steps, reads + host_slots
+
+
+def list_steps(
+    graph: LocalGraph, state: tuple[int, ...], outcomes: Sequence[Effects]
+) -> tuple[list[Step], list[int]]:
+    """Return the steps that the outcomes of a call make, and the slots on which that depends."""
+    steps, reads = list[Step](), list[int]()
     for effects in outcomes:
         batch = graph.number_batch(effects.sends)
         if slots := graph.list_host_slots(effects):

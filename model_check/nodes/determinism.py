@@ -126,13 +126,20 @@ class OrderChecks(DeterminismChecks):
             x for x in reachable_functions(cluster) if x.__code__.co_filename in files
         ]
 
+    def has_place_in(self, roles: Sequence[type[Any]]) -> bool:
+        """Whether a handler may reach one of the places, and not only a property."""
+        functions = (x for role in roles for x in reachable_functions(role))
+        return any(self._list_places_in(x.__code__) for x in functions)
+
+    def _list_places_in(self, code: CodeType) -> list[Span]:
+        lines = {line for *_, line in code.co_lines()}
+        return [x for x in self.places if x.file == code.co_filename and x.line in lines]
+
     def applying(self) -> AbstractContextManager[object]:
         return replacing_code(self._functions, self._rewrite, {ORDERS: self.orders})
 
     def _rewrite(self, function: FunctionType) -> CodeType | None:
-        code = function.__code__
-        lines = {line for *_, line in code.co_lines()}
-        own = [x for x in self.places if x.file == code.co_filename and x.line in lines]
+        own = self._list_places_in(function.__code__)
         return instrumented_code(function, partial(ask_for_order_at, own)) if own else None
 
     def _order_error(self, error: SpecError) -> SpecError:

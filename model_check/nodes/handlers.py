@@ -267,17 +267,15 @@ class Handlers:
     def _learn(self, fields: Fields, given: Input) -> list[Effects]:
         self.calls += 1
         self.nodes.reads.clear()
-        self._checks.node_class = self.nodes.classes[fields[0]]
-        once = partial(self.call, fields, given)
-        call = partial(self._checks.run_handler, once, given.handler, fields)
         if self.compiled is not None:
-            found = self.compiled(fields, given, partial(self._validated, fields, call))
+            found = self.compiled(fields, given, partial(self.call_in_python, fields, given))
             # The two may read in different orders, so an entry goes below the path that it has.
             self.nodes.reads[:0] = self._follow_tree(fields, given)[1]
         elif self.intercept is not None:
+            call = self._prepare_call(fields, given)
             found = self._validated(fields, partial(self.intercept, fields, given, call))
         else:
-            found = self._validated(fields, call)
+            found = self.call_in_python(fields, given)
         if found == NO_EFFECT and not any(found[0].choices.drawn):
             found = NO_EFFECT
         if not self._add_to_tree(fields, given, found):
@@ -285,6 +283,15 @@ class Handlers:
                 raise WorkersDisagree
             raise self._checks.changing_result_error(given.handler)
         return found
+
+    def _prepare_call(self, fields: Fields, given: Input) -> Call:
+        self._checks.node_class = self.nodes.classes[fields[0]]
+        once = partial(self.call, fields, given)
+        return partial(self._checks.run_handler, once, given.handler, fields)
+
+    def call_in_python(self, fields: Fields, given: Input) -> list[Effects]:
+        """Call a handler with all checks, whether or not its effects are known."""
+        return self._validated(fields, self._prepare_call(fields, given))
 
     def _validated(self, fields: Fields, call: Call) -> list[Effects]:
         if self.validate is None:

@@ -409,6 +409,9 @@ class LocalGraph:
                 break
         return edges
 
+    def input_of_message(self, message: int) -> Input:
+        return self._inputs[message]
+
     def input_of(self, label: Label) -> Input | None:
         """Return the call of a handler in a step, if it has one."""
         match label.action:

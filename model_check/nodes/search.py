@@ -43,6 +43,8 @@ __all__ = ["ReducedSearch"]
 
 # Work is counted in units of about a microsecond.
 CALL, ANSWER, LOCAL, SERVICE, EVALUATION = 30, 10, 10, 20, 25
+DIRECT_CALL = 15
+"""Far more than it takes, so that a budget buys the same search as with calls through Python."""
 LOAD, EFFORT, TABLE_EFFORT = 0.5, 0.02, 0.015
 INTERPRETED, TABLE_INTERPRETED = 100, 500
 """How many times as long the kernels of the search and of the table take in Python."""
@@ -166,9 +168,16 @@ class ReducedSearch(Search):
         own = (
             CALL * graph.handlers.call_weight * graph.handlers.calls
             + ANSWER * table.answered
+            + DIRECT_CALL * table.direct_calls
             + LOCAL * len(graph.states)
         )
         return self._counted + own + self._table_effort * table.r.words[COST]
+
+    @property
+    def calls(self) -> int:
+        """The calls of handlers so far."""
+        direct = self._table.direct_calls if hasattr(self, "_table") else 0
+        return self.graph.handlers.calls + direct
 
     def explore(self) -> None:
         with self._contexts as stack:

@@ -13,7 +13,9 @@ from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.errors import InternalError
 from ..native.kernels import local_steps_layout as at
-from .dependencies import find_steps
+from .compiled_calls import CompiledCalls
+from .dependencies import Step, find_steps
+from .direct_calls import DirectCalls
 from .kernel import FUNCTIONS, Heap, Words
 from .local_graph import NotLocal
 from .tables import Description, Tables, ViewsChanged
@@ -60,7 +62,8 @@ class StepTable:
         self._open: set[str] = set()
         self._written = [set[tuple[int, int]]() for _ in graph.ids]
         self._first_writes: list[tuple[int, Sequence[tuple[int, int]]]] = []
-        self.answered = 0
+        self._direct: DirectCalls | None = None
+        self.answered = self._lessons = 0
         self._make_room()
         self.initial = [self._number(x) for x in graph.initial]
 
@@ -72,6 +75,11 @@ class StepTable:
     @property
     def size_bytes(self) -> int:
         return 8 * (self.r.used + self._g.used + self.r.words[at.LOCALS] * self._record)
+
+    @property
+    def direct_calls(self) -> int:
+        """How many calls of compiled handlers have not passed through ``graph.handlers``."""
+        return self.r.words[at.DIRECT_CALLS] + self._lessons
 
     def _make_room(self) -> None:
         self.r.grow_if_full()
@@ -132,10 +140,7 @@ class StepTable:
         self.r.words[at.ASKED] = 0
         given: list[int] = []
         for question, local in dict.fromkeys(zip(asked[::2], asked[1::2], strict=True)):
-            words, slots = self._answer(question & 7, question >> 3, local)
-            if (answer := self._answers.get(key := tuple(words))) is None:
-                answer = self._answers[key] = self.r.store(key)
-            given += question, local, answer, len(slots), *slots
+            given += self._list_entries(question, local)
             self.answered += 1
         if len(self.graph.batches) > at.MOST_BATCHES:
             raise NotLocal(f"its steps send over {at.MOST_BATCHES:,} different sets of messages")
@@ -145,6 +150,46 @@ class StepTable:
             *self.memories, self._given.memory, len(given)
         ):
             self._make_room()
+
+    def _store(self, words: Iterable[int]) -> int:
+        if (answer := self._answers.get(key := tuple(words))) is None:
+            answer = self._answers[key] = self.r.store(key)
+        return answer
+
+    def _list_entries(self, question: int, local: int) -> list[int]:
+        """Return what ``add_answers`` takes for a question."""
+        is_check, question = divmod(question, at.OF_CHECK)
+        kind, subject = question & 7, question >> 3
+        calls = self.graph.handlers.compiled
+        if kind == at.OF_STEPS and subject >= self._nodes and isinstance(calls, CompiledCalls):
+            if entries := self._teach(calls, subject, local, is_check=is_check > 0):
+                return entries
+        words, slots = self._answer(kind, subject, local)
+        return [question, local, self._store(words), len(slots), *slots]
+
+    def _teach(
+        self, calls: CompiledCalls, subject: int, local: int, *, is_check: bool
+    ) -> list[int]:
+        """Return the entries for the steps on a message, and for each later call like this one;
+        none if compiled code does not answer."""
+        direct = self._direct = self._direct or DirectCalls(self.graph, calls, self.r)
+        (column, node), real = divmod(subject, self._nodes), self.real(local)
+        message = self.tables.inboxes[node][column]
+        if is_check:
+            calls.repeat_in_python(self.graph.states[real], self.graph.input_of_message(message))
+        if (lesson := direct.find_lesson(real, message)) is None:
+            return []
+        self.graph.enabled.add("receive")
+        self._lessons += 1
+        self._make_room_for_steps(column, 1)
+        slots = lesson.fields + lesson.host_slots
+        entry = [subject << 3 | at.OF_STEPS, local, self._store(self._encode(real, lesson.steps))]
+        entry += len(slots), *slots
+        entries = [*entry, lesson.question, local, self.r.store(entry), len(lesson.host_slots)]
+        entries += lesson.host_slots
+        for question, word in direct.list_words(real, subject, message):
+            entries += question, local, self._store([word]), 0
+        return entries
 
     def _answer(self, kind: int, subject: int, local: int) -> tuple[Iterable[int], Sequence[int]]:
         graph, tables = self.graph, self.tables
@@ -166,16 +211,22 @@ class StepTable:
 
     def _answer_steps(self, real: int, column: int, message: int) -> tuple[list[int], list[int]]:
         steps, slots = find_steps(self.graph, real, message)
-        if (more := len(steps) - self._most_steps.get(column, 0)) > 0:
-            self._most_steps[column] = len(steps)
+        self._make_room_for_steps(column, len(steps))
+        return self._encode(real, steps), slots
+
+    def _make_room_for_steps(self, column: int, count: int) -> None:
+        if (more := count - self._most_steps.get(column, 0)) > 0:
+            self._most_steps[column] = count
             self._row_words += more
+
+    def _encode(self, real: int, steps: Sequence[Step]) -> list[int]:
         words, written = [len(steps)], self._written[self.graph.node_of[real]]
         for batch, writes in steps:
             if not written.issuperset(writes):
                 written.update(writes)
                 self._first_writes.append((real, writes))
             words += batch, len(writes), *[slot << 32 | value for slot, value in writes]
-        return words, slots
+        return words
 
     def _answer_description(self, real: int) -> tuple[list[int], list[int]]:
         graph, found = self.graph, self.tables.describe(real)

@@ -437,7 +437,9 @@ class LoadedCluster(LoadedProtocol):
     def cross_check_search(self, found: Exploration) -> None:
         if self._refusal is None and found.expanded:
             super().cross_check_search(found)
-        if self._tables is not None and not found.findings:
+        # A brief search that gives up claims nothing. Plain Python may still show a mistake.
+        gave_up = self.plan.most_work is not None and found.stopped and self._refusal is None
+        if self._tables is not None and not (found.findings or gave_up):
             found.cross_checked = validate_tables(self._tables.graph)
 
     def has_result_to_validate(self, found: Exploration) -> bool:
@@ -513,8 +515,7 @@ class LoadedCluster(LoadedProtocol):
         )
 
     def _describe_reduction(self, search: ReducedSearch, found: Exploration) -> list[str]:
-        graph = search.graph
-        calls = pluralise(graph.handlers.calls, "call")
+        calls = pluralise(search.calls, "call")
         notes = [f"reduced search: a state has sets of local states, from {calls} of handlers"]
         if any(x.path is not None for x in found.findings):
             notes.append("the counterexample was shortened, but may not be the shortest")

@@ -2,6 +2,8 @@
 
 The kernel knows nothing of the cluster model. It asks its driver (:mod:`...nodes.step_table`) about
 a local state, and reuses the answer for all others that agree on the slots which it depends on.
+With compiled handlers, it answers most questions about messages itself
+(:mod:`...nodes.direct_calls`).
 
 A function returns 0, or -1 where 0 is a result, if it needs an answer or memory. It can then be
 called again.
@@ -13,9 +15,10 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from . import local_steps_layout as at
+    from .address_intrinsics import call_function_pointer
     from .generated import Memory
     from .interned_sets import find_word, intern, reserve
-    from .intrinsics import ld, ld32, sto, sto32
+    from .intrinsics import ld, ld32, mod, sto, sto32
 
 
 def find_leaf(r: Memory, g: Memory, t: Memory, question: int, vector: int) -> int:
@@ -40,12 +43,48 @@ def ask(r: Memory, g: Memory, s: Memory, t: Memory, question: int, local: int) -
     node = find_leaf(r, g, t, question, ld(s, local * ld(r, at.RECORD) + at.ITS_VECTOR))
     if node == 0:
         return 0
+    if ld(r, node + 1):
+        return -ld(r, node + 1)
+    is_call = ld(r, at.CALLER) and question & 7 == at.OF_STEPS
+    entry = call_handler(r, g, s, t, question >> 3, local) if is_call else 0
+    if entry == 0:
+        return note_question(r, t, question, local)
+    sto(r, at.DIRECT_CALLS, ld(r, at.DIRECT_CALLS) + 1)
+    if mod(ld(r, at.DIRECT_CALLS), at.CHECK_EVERY) == 0:
+        return note_question(r, t, question + at.OF_CHECK, local)
+    sto(r, entry, question)
+    sto(r, entry + 1, local)
+    return ld(r, entry + 2) if add_answer(r, g, s, t, r, entry) else 0
+
+
+def note_question(r: Memory, t: Memory, question: int, local: int) -> int:
     asked = ld(r, at.ASKED)
-    if ld(r, node + 1) == 0 and asked < at.MOST_QUESTIONS:
+    if asked < at.MOST_QUESTIONS:
         sto(t, at.QUESTIONS + 2 * asked, question)
         sto(t, at.QUESTIONS + 2 * asked + 1, local)
         sto(r, at.ASKED, asked + 1)
-    return -ld(r, node + 1)
+    return 0
+
+
+def call_handler(r: Memory, g: Memory, s: Memory, t: Memory, subject: int, local: int) -> int:
+    """Give a node a message in compiled code. Return the entry that the driver has given for that
+    result, or 0."""
+    vector = ld(s, local * ld(r, at.RECORD) + at.ITS_VECTOR)
+    event = peek_answer(r, g, t, subject << 3 | at.OF_EVENT, vector)
+    if event == 0:
+        return 0
+    caller = ld(r, at.CALLER)
+    node = mod(subject, ld(r, at.MEMBERS))
+    fields = ld(r, caller + 2 + node)
+    for i in range(ld(r, fields + 1)):
+        slot = ld(r, fields + 2 + i)
+        value = ld32(g, 2 * vector + slot) * ld(r, at.MEMBERS) + node
+        word = peek_answer(r, g, t, (value << at.SLOT_BITS | slot) << 3 | at.OF_WORD, vector)
+        if word == 0:
+            return 0
+        sto(ld(r, fields), i, ld(r, word))
+    result = call_function_pointer(ld(r, caller), ld(r, event), ld(r, caller + 1))
+    return peek_answer(r, g, t, (result * ld(r, at.MEMBERS) + node) << 3 | at.OF_CALL, vector)
 
 
 def add_answer(r: Memory, g: Memory, s: Memory, t: Memory, given: Memory, first: int) -> int:

@@ -20,6 +20,10 @@ RECORD = 9
 EPOCH = 10  # grows when descriptions change
 WIDTHS = 11  # where the number of columns to complete is, for each node
 ROW = 12  # a place in `t`: room for the edges of one local state, five times, or two groupings
+CALLER = (
+    13  # 0, or where the address of `call_handler` is, its argument, and a record for each node
+)
+# Such a record has the address of the node's fields, their number, and the slot of each.
 
 # The progress, in `r`.
 LOCALS = 14
@@ -31,6 +35,7 @@ COMPLETED = 19
 LISTED = 20
 COST = 21  # a measure of time that is the same on every machine
 HAS_SPLIT = 22  # whether the present sweep has split a group of messages
+DIRECT_CALLS = 23  # of compiled handlers
 
 # The fixed places in `t`.
 QUESTIONS = 1
@@ -43,6 +48,12 @@ OF_DESCRIPTION = 1  # in an epoch: the words below
 OF_VALUE = 2  # its image under each permutation
 OF_BATCH = 3  # likewise
 OF_COLUMN = 4  # likewise
+# The driver answers the next three unasked, so that the kernel can answer `OF_STEPS` by itself.
+OF_EVENT = 5  # of a column and a node: the word of its message in compiled code
+OF_WORD = 6  # of a value, a node and a slot: likewise
+OF_CALL = 7  # of the result of a call, and a node: the entry for `add_answer`
+OF_CHECK = 1 << 62  # added to `OF_STEPS`, asks the driver to repeat a call in Python
+CHECK_EVERY = 127
 
 ITS_NUMBER = 0
 OWNER = 1

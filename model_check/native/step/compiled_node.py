@@ -102,6 +102,7 @@ def calls_kernel() -> Kernel:
 class Answer(NamedTuple):
     """What one call has done. Values are words, and fields are indices into a role's ``fields``."""
 
+    word: int  # the same for all calls with this answer
     is_taken: bool  # false if a `require` has failed; only `path` and `reads` count then
     path: int  # a bit for each branch that has run, as in `layout.PATH`
     reads: tuple[int, ...]  # the fields whose earlier value it has read, in that order
@@ -164,7 +165,7 @@ class CompiledNode:
         self._first_fields = [row + 2 for row in rows]
         blank = [0] * (at.FIELDS - at.STATE) + [*map(self._blank_field, program.addresses)]
         addresses = [program.addresses.get(x, 0) for x in ("outputs", "returns")]
-        self._arguments = self._machine.intern(blank), *addresses
+        self._arguments = self._machine.intern([self._machine.intern(blank), *addresses])
 
     def _make_converters(self, cluster: type[Any]) -> None:
         program, description = self._program, description_of(cluster)
@@ -243,16 +244,22 @@ class CompiledNode:
         action = ACTIONS[HANDLERS[handler]] << at.ACTION_SHIFT
         return payload << at.PAYLOAD_SHIFT | action | sender << at.SENDER_SHIFT
 
+    def list_addresses(self) -> tuple[int, int, list[int]]:
+        """For native code that does what :meth:`call` does, return the address of ``call_handler``,
+        its second argument, and the address of each node's fields."""
+        addresses = self._machine.addresses
+        rows = [addresses["M"] + 8 * x for x in self._first_fields]
+        return addresses["call_handler"], self._arguments, rows
+
     def call(self, node: int, fields: Sequence[int], event: int) -> Answer | None:
         """Return None if the handler has a run-time error, or goes beyond native code."""
         words, first = self._machine.words, self._first_fields[node]
-        if words[at.STATUS]:
-            return None
         words[first : first + len(fields)] = array("q", fields)
-        word = self._call_handler(event | node, *self._arguments)
+        word = self._call_handler(event | node, self._arguments)
         if (answer := self._answers.get(word)) is None and word:
             status, path, touches, writes, sent, timers, outputs, returns = self._items(word)
             answer = self._answers[word] = Answer(
+                word,
                 not status,
                 path,
                 self._list_reads(touches),

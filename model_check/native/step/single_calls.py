@@ -25,9 +25,14 @@ def intern_words(first: int, count: int) -> int:
 
 
 def list_writes(row: int) -> int:
-    """Return the index of each field that was assigned, followed by its word."""
+    """Return the index of each field that was assigned, followed by its word. A field that was
+    read, and has the same word again, is left out."""
     base = M[at.TOP]
     written = M[at.WRITTEN]
+    for i in range(popcount(M[at.TOUCHED])):
+        field = M[at.TOUCHES + i]
+        if field >= 0 and M[row + 2 + field] == M[row + 2 + field + at.OTHER]:
+            written &= ~(1 << field)
     while written:
         push(ctz(written))
         push(M[row + 2 + ctz(written)])
@@ -35,13 +40,18 @@ def list_writes(row: int) -> int:
     return intern(base)
 
 
-def call_handler(event: int, blank: int, outputs: int, returns: int) -> int:
-    """Take a step of the node whose row Python has written. ``blank`` has the words of the state
-    before the rows, and the last two arguments are the addresses of those fields, or 0.
+def call_handler(event: int, arguments: int) -> int:
+    """Take a step of the node whose row the caller has written. ``arguments`` lists the words of
+    the state before the rows, and the addresses of the fields ``outputs`` and ``returns``, or 0.
 
     Return the parts of :class:`~.compiled_node.Answer` as one value, so that equal answers are one
     word; or 0 after an error or at a limit. ``STATUS`` stays set only if the heap is full.
     """
+    if M[at.STATUS]:
+        return 0
+    blank = M[arguments + 1]
+    row = M[at.ROWS] + (event & at.NODE_MASK) * M[at.ROW_WIDTH]
+    copy(row, row + at.OTHER, M[at.ROW_WIDTH])
     M[at.TOP] = at.STACK
     M[at.PATH] = 0
     M[at.TOUCHED] = 0
@@ -60,10 +70,10 @@ def call_handler(event: int, blank: int, outputs: int, returns: int) -> int:
     push(status)
     push(M[at.PATH])
     push(intern_words(at.TOUCHES, popcount(M[at.TOUCHED])))
-    push(list_writes(M[at.ROWS] + (event & at.NODE_MASK) * M[at.ROW_WIDTH]))
+    push(list_writes(row))
     push(intern_words(at.SENT, M[at.SENT_COUNT]))
     # The first change of a timer may be that the cluster model cancels the one that expires.
     push(intern_words(at.TIMER_CHANGES + 2 * expired, 2 * (M[at.TIMER_CHANGE_COUNT] - expired)))
-    push(M[outputs])
-    push(M[returns])
+    push(M[M[arguments + 2]])
+    push(M[M[arguments + 3]])
     return intern(base)

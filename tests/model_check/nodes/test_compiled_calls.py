@@ -32,7 +32,7 @@ def compare_entries(model, steps):
         graph = tabulate(model, universe, is_translated=True).graph
         node = compiled_node.CompiledNode(compiled_node.compile_steps(model), model, universe)
         calls = compiled_calls.CompiledCalls(graph, node)
-        graph.handlers.compiled = calls.call
+        graph.handlers.compiled = calls
 
         def describe(state, outcomes):
             if any(x.error for x in outcomes):
