@@ -40,9 +40,10 @@ def run(
     most_s: float | None = None,
     accepted: tuple[int, ...] = (0,),
     interrupt_s: float | None = None,
+    until: str = "",
 ) -> Took:
-    """Run a command to its end, or kill it after ``most_s`` seconds, which is no failure. It gets
-    Ctrl-C after ``interrupt_s`` seconds.
+    """Run a command to its end, or kill it after ``most_s`` seconds or once it has printed
+    ``until``, which is no failure. It gets Ctrl-C after ``interrupt_s`` seconds.
 
     **Errors** :class:`Failed` when it ends with a code that is not accepted.
     """
@@ -61,12 +62,14 @@ def run(
         if interrupt_s is not None:
             time.sleep(interrupt_s)
             os.killpg(process.pid, signal.SIGINT)
-        killed = False
+        killed, is_watched = False, most_s is not None or bool(until)
         while True:
-            pid, status, usage = os.wait4(process.pid, os.WNOHANG if most_s is not None else 0)
+            pid, status, usage = os.wait4(process.pid, os.WNOHANG if is_watched else 0)
             if pid:
                 break
-            if most_s is not None and time.monotonic() - start_s > most_s and not killed:
+            is_late = most_s is not None and time.monotonic() - start_s > most_s
+            is_done = until and until.encode() in os.pread(printed.fileno(), 1 << 20, 0)
+            if (is_late or is_done) and not killed:
                 killed = True
                 os.killpg(process.pid, signal.SIGKILL)
             time.sleep(0.05)

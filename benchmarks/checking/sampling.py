@@ -59,20 +59,26 @@ def on_cores(count: int) -> Iterator[None]:
         os.sched_setaffinity(0, allowed)
 
 
-def run_afresh(python: str, *words: str, most_s: float | None = None) -> Took:
+def run_afresh(python: str, *words: str, most_s: float | None = None, until: str = "") -> Took:
     with tempfile.TemporaryDirectory() as folder:
-        variables = {"BALLOTPROOF_CACHE": folder, BYTECODE: ""}
-        command, accepted = [python, *words], (0, 12, 13)
         return run(
-            command, folder=Path(folder), variables=variables, accepted=accepted, most_s=most_s
+            [python, *words],
+            folder=Path(folder),
+            variables={"BALLOTPROOF_CACHE": folder, BYTECODE: ""},
+            accepted=(0, 12, 13),
+            most_s=most_s,
+            until=until,
         )
 
 
-def check(python: str, file: Path, *options: str, most_s: float | None = None) -> Took:
+def check(
+    python: str, file: Path, *options: str, most_s: float | None = None, until: str = ""
+) -> Took:
     """A copy keeps the file apart from this checkout's package."""
     with tempfile.TemporaryDirectory() as folder:
         (copy := Path(folder, file.name)).write_bytes(file.read_bytes())
-        return run_afresh(python, "-m", "ballotproof", "check", str(copy), *options, most_s=most_s)
+        words = "-m", "ballotproof", "check", str(copy), *options
+        return run_afresh(python, *words, most_s=most_s, until=until)
 
 
 def count_steps_per_s(python: str, target: str, *, is_translated: bool) -> float:
@@ -84,6 +90,16 @@ def time_pass(python: str, file: str) -> float:
     took = check(python, Path(file))
     if "violated" in took.output:
         raise Failed(f"{file} does not pass:\n{took.output[-2000:]}")
+    return took.cpu_s
+
+
+def time_first_answer(python: str, file: str) -> float:
+    """The other release may have no first answer, so its whole check is timed."""
+    if python != sys.executable:
+        return time_pass(python, file)
+    took = check(python, Path(file), until="so far: ")
+    if "so far: " not in took.output:
+        raise Failed(f"{file} gets no first answer:\n{took.output[-2000:]}")
     return took.cpu_s
 
 
@@ -127,6 +143,7 @@ def main() -> None:
     rows: dict[str, tuple[Sequence[str], Measure, bool]] = {
         "steps": (SAMPLED, partial(count_steps_per_s, is_translated=True), False),
         "python": (SAMPLED, partial(count_steps_per_s, is_translated=False), False),
+        "first": ([str(LOGS / f"{x}.py") for x in CORRECT], time_first_answer, True),
         "correct": ([str(LOGS / f"{x}.py") for x in CORRECT], time_pass, True),
         "bugs": ([*map(str, bugs)], time_failure, True),
         "complete": ([FOUR_BALLOTS], time_complete_search, True),
