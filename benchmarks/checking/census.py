@@ -3,7 +3,7 @@
 ``python -m benchmarks.census [PATH ...]`` translates each file with a cluster below these paths, by
 default the test data, the lab's tests and the benchmarks. It ranks the refusals by cause.
 Nothing is searched or solved: a file is *compiled* if the sampling can run its steps in native
-code, and *read* if each of its actions has a first-order form.
+code, and *read* if each of its actions and invariants has a first-order form.
 """
 
 from __future__ import annotations
@@ -16,7 +16,11 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from ballotproof.model_check.backends.fol.evaluate import Fields, SymbolicEvaluator
+from ballotproof.model_check.backends.fol.evaluate import (
+    Fields,
+    SymbolicEnvironment,
+    SymbolicEvaluator,
+)
 from ballotproof.model_check.backends.fol.execute import execute_symbolically
 from ballotproof.model_check.backends.fol.helper_loops import inline_for_prover
 from ballotproof.model_check.backends.fol.signature import EncodingOptions, Signature
@@ -27,6 +31,7 @@ from ballotproof.model_check.backends.fol.values import (
 )
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.ir.nodes import PropertyKind
 from ballotproof.model_check.ir.sorts import ElementSort, MapSort
 from ballotproof.model_check.native.step.compiled_node import compile_in_fixed_order, compile_steps
 from ballotproof.spec.lang.errors import SpecError, Unsupported, UsageError
@@ -84,6 +89,11 @@ def list_refusals(file: Path) -> list[Refusal] | None:
         try:
             for case in execute_symbolically(evaluator, action, state):
                 _read_nodes(evaluator, case.fields)
+        except (Unsupported, NoFirstOrderEncodingError) as error:
+            found.append(_describe("prove", error))
+    for claim in (x for x in spec.properties if x.kind == PropertyKind.INVARIANT):
+        try:
+            evaluator.evaluate_formula(claim.value, SymbolicEnvironment({}, state))
         except (Unsupported, NoFirstOrderEncodingError) as error:
             found.append(_describe("prove", error))
     return list(dict.fromkeys(found))

@@ -502,11 +502,23 @@ class Interpreter:
                 raise
         if isinstance(error, UnexpectedNoneError):
             raise none_used(Span(*error.args)) from None
+        self._raise_if_normal_form_is_stricter()
         self.raise_if_set_order_matters()
         raise InternalError(
             f"engines disagree: the interpreter fails with {type(error).__name__}: {error}, "
             "and plain Python does not"
         ) from error
+
+    def _raise_if_normal_form_is_stricter(self) -> None:
+        for at in self.spec.stricter_methods:
+            error = SpecError(
+                Diagnostic.EXPRESSION.code,
+                "translated code has an error in this method, where Python has none",
+                "let a recursion or a count end within 32 rounds, and test a key with `in`",
+                at,
+            )
+            error.is_stricter = True
+            raise error from None
 
     def raise_if_set_order_matters(self) -> None:
         """Explain an error that only one of two engines raises, if they may differ in the order

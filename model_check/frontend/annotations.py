@@ -142,6 +142,8 @@ class AnnotationTranslator:
             return self.note_python_sort_used(container)
         if is_string_type(annotation) or annotation is bytes:
             return self.string_sort()
+        if (inner := getattr(annotation, "__supertype__", None)) in (int, str):  # a NewType
+            return self.translate_value_type(inner, fail)
         if annotation is bool:
             return ir.BOOL
         if annotation is int:
@@ -317,6 +319,8 @@ def _refuse_class_with_behaviour(cls: type[Any], *, may_extend: bool) -> None:
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef):
             if hasattr(cls, "__record__") and not statement.name.startswith("__"):
                 continue  # it is translated where it is called
+            if issubclass(cls, Enum) and not statement.name.startswith("_"):
+                continue
             if statement.name == "__post_init__" and not hasattr(cls, statement.name):
                 continue  # `instantiate` has left it out
             found = f"the method {statement.name}()"

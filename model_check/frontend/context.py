@@ -33,7 +33,7 @@ from ...spec.lang.source import (
     valid_hints_and_errors,
 )
 from ...spec.lang.stored_types import adopt_record_class
-from ...spec.lang.ties import defines_node
+from ...spec.lang.ties import defines_node, is_static
 from ...spec.lang.type_arguments import resolve_type
 from ...spec.lang.values import Sort
 from ..ir import nodes as n
@@ -97,12 +97,15 @@ OPERATIONS = {
 
 class Callee(NamedTuple):
     """A function as it is called: as a method of the protocol, as one of the record ``receiver``,
-    or by its name in a module. It is specialised to the record ``classes`` among its arguments."""
+    or by its name in a module. It is specialised to the record ``classes`` among its arguments,
+    and to the ``sorts`` of some collections, of which the ``views`` are those of a dict."""
 
     function: Callable[..., Any]
     is_method: bool = True
     receiver: ir.Sort | None = None
     classes: tuple[tuple[str, type[Any]], ...] = ()
+    sorts: tuple[tuple[str, ir.Sort], ...] = ()
+    views: tuple[str, ...] = ()
 
 
 class InPlaceChange(NamedTuple):
@@ -153,6 +156,7 @@ class ProtocolContext:
     open: list[str] = field(default_factory=list)  # the stack of methods being translated
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
     names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
+    specialised: dict[object, int] = field(default_factory=dict)  # see `specialisation`
     truth_only: set[str] = field(default_factory=set)  # helpers usable only as conditions
     sharing: CrossStepSharingFacts = field(default_factory=CrossStepSharingFacts)
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
@@ -207,6 +211,7 @@ class MethodContext:
         self.choices: list[n.Parameter] | None = None  # those among ties, in an action
         self.evaluated: dict[ast.expr, n.Expr] = {}  # translated before their statement
         self.drawn: dict[ast.Call, n.Expr] = {}  # see `constructs.draws`
+        self.lazy_domains: dict[int, n.Call] = {}  # by line; see `analysis.lazy_calls`
         self.assigned_early: set[ast.NamedExpr] = set()
         self.after_name: str | None = None
         self.reads_after = after
@@ -249,7 +254,9 @@ class MethodContext:
     def refuses_ties(self) -> bool:
         """Whether this code has the ties of ``spec/lang/ties``: a method of a node, or a function
         of its module."""
-        is_function = self.method.__qualname__ == self.method.__name__ and self.node.args.args
+        tree = method_ast(self.method)
+        is_function = self.method.__qualname__ == self.method.__name__ or is_static(tree)
+        is_function &= bool(tree.args.args)
         if is_function and not self.callee.is_method and self.callee.receiver is None:
             return defines_node(self.method.__globals__)
         return self.is_node_method

@@ -27,6 +27,7 @@ from ..ir.early_choice import EarlyChoose
 from ..ir.sorts import is_subsort
 from ..ir.walk import may_raise_error
 from ..ir.wellformed import always_returns
+from .analysis.lazy_calls import check_lazy_call
 from .analysis.signature_inference import RESULT, inferred_sort, record_possible_sort
 from .analysis.truthiness import is_used_only_as_condition
 from .builders import make_bool_literal
@@ -49,6 +50,7 @@ from .dispatch import (
 )
 from .python_sorts import UnorderedListSort, mutable_part_sorts
 from .scope import LocalBinding, NameAllocator, Scope
+from .specialisation import specialise, translate_collection_argument
 from .strict_evaluation import force_evaluation
 
 __all__ = [
@@ -64,6 +66,7 @@ __all__ = [
     "resolve_super_call",
     "resolve_super_method",
     "translate_action",
+    "translate_argument",
     "translate_effect_call",
     "translate_helper",
     "translate_parameters",
@@ -107,6 +110,7 @@ def translate_value_returning_call(
     m.reads.update(dict.fromkeys(function.reads))
     args = _translate_arguments(m, callee, function, node, scope, receiver)
     result = n.Call(function.name, args, function.result, span=m.span(node))
+    check_lazy_call(m, callee, node, result)
     return (
         m.mark_usable_only_as_condition(result, filter(m.is_usable_only_as_condition, args))
         if result.sort == ir.BOOL
@@ -175,7 +179,8 @@ def _can_callee_draw(d: ProtocolContext, function: n.Function, name: str, sort: 
 def bind_class_arguments(
     m: MethodContext, callee: Callee, node: ast.Call, scope: Scope, receiver: ast.expr | None
 ) -> Callee:
-    """Specialise a helper to the record classes that a call passes, as in ``broadcast(Ping)``."""
+    """Specialise a helper to the record classes that a call passes, as in ``broadcast(Ping)``, and
+    to its collections (:mod:`.specialisation`)."""
     names = _parameter_names(callee)[receiver is not None :]
     given = [*zip(names, node.args, strict=False), *((k.arg or "", k.value) for k in node.keywords)]
     classes = tuple(
@@ -184,12 +189,16 @@ def bind_class_arguments(
         if name in names and is_record_class(cls := m.resolve_class(argument, scope))
         if not any(rebinds_name(x, name) for x in ast.walk(method_ast(callee.function)))
     )
-    return callee if hasattr(callee.function, "__kind__") else callee._replace(classes=classes)
+    if hasattr(callee.function, "__kind__"):
+        return callee
+    callee = callee._replace(classes=tuple(dict.fromkeys((*callee.classes, *classes))))
+    others = {k: x for k, x in given if k in names and k not in dict(callee.classes)}
+    return specialise(m, callee, others, scope)
 
 
 def _parameter_names(callee: Callee) -> list[str]:
     code = callee.function.__code__
-    return list(code.co_varnames[callee.is_method : code.co_argcount])
+    return list(code.co_varnames[callee.is_method : code.co_argcount + code.co_kwonlyargcount])
 
 
 def note_argument_sorts_for_inference(
@@ -198,7 +207,8 @@ def note_argument_sorts_for_inference(
     """Note the sorts that a call gives to the parameters that have no annotation."""
     function = callee.function
     names = [x for x in _parameter_names(callee) if x not in dict(callee.classes)]
-    untyped = [x for x in names[receiver is not None :] if x not in function.__annotations__]
+    typed = (*function.__annotations__, *dict(callee.sorts))
+    untyped = [x for x in names[receiver is not None :] if x not in typed]
     if untyped and not hasattr(function, "__kind__"):
         for error in _starred_parameter_errors(MethodContext(m.declared, function, callee=callee)):
             raise error
@@ -254,10 +264,13 @@ def match_arguments(
         if keyword.arg is None or keyword.arg not in names or keyword.arg in given:
             raise m.make_error(Diagnostic.KEYWORD_ARGUMENTS, keyword.value, name=name)
         given[keyword.arg] = keyword.value
-    for x, default in zip(names[::-1], (callee.function.__defaults__ or ())[::-1], strict=False):
+    keywords = getattr(callee.function, "__kwdefaults__", None) or {}
+    by_position = names[: len(names) - callee.function.__code__.co_kwonlyargcount]
+    defaults = zip(by_position[::-1], (callee.function.__defaults__ or ())[::-1], strict=False)
+    for x, default in (*defaults, *keywords.items()):
         if x not in given and (value := translate_python_constant(m, default, m.span(node))):
             given[x] = m.wrap_ir_in_ast_node(value, node)
-    if len(given) != len(names) or len(arguments) > len(names):
+    if len(given) != len(names) or len(arguments) > len(by_position):
         raise m.argument_count_error(node, name, len(names) - (receiver is not None))
     return given
 
@@ -277,12 +290,20 @@ def _translate_arguments(
         tested = sort == ir.BOOL and is_used_only_as_condition(
             target, p, returns_bool=function.result == ir.BOOL
         )
-        result.append(
-            (translate_value_or_condition if tested else translate_expression)(
-                m, given[p], scope, sort
-            )
-        )
+        if tested:
+            result.append(translate_value_or_condition(m, given[p], scope, sort))
+        else:
+            result.append(translate_argument(m, callee, p, given[p], scope, sort))
     return tuple(result)
+
+
+def translate_argument(
+    m: MethodContext, callee: Callee, name: str, node: ast.expr, scope: Scope, sort: ir.Sort
+) -> n.Expr:
+    """Translate what a call gives to the parameter ``name``, which has this sort."""
+    if name in dict(callee.sorts):
+        return translate_collection_argument(m, node, scope)
+    return translate_expression(m, node, scope, sort)
 
 
 def resolve_super_call(
@@ -335,6 +356,8 @@ def _get_or_translate_function(
     for name, cls in callee.classes:
         d.names.setdefault(cls, NameAllocator(set(d.names.values())).fresh(cls.__name__))
         key += f".{name}.{d.names[cls]}"
+    if callee.sorts:
+        key += f".{d.specialised.setdefault((callee.sorts, callee.views), len(d.specialised))}"
     if callee in d.effectful:
         raise Diagnostic.HELPER_WRITES_AND_RETURNS.error(at, name=method.__name__)
     if method in d.refused:
@@ -509,6 +532,7 @@ def _raise_signature_errors(m: MethodContext) -> None:
         m.errors.raise_if_any()
     except SpecError as error:
         m.declared.refused[m.method] = error
+        m.declared.annotations.failed_methods[m.method] = None
         raise
 
 
@@ -585,11 +609,11 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
             _refuse_private_name(m, argument, name)
         if name in dict(m.callee.classes):
             continue
-        sort = None
-        if argument.annotation is None:
+        sort = dict(m.callee.sorts).get(name)
+        if sort is None and argument.annotation is None:
             if (sort := inferred_sort(m.declared.annotations, m.method, name)) is None:
                 m.errors.add(m.make_error(Diagnostic.PARAMETER_WITHOUT_TYPE, argument, name=name))
-        if name in hints and argument.annotation is not None:
+        if sort is None and name in hints and argument.annotation is not None:
             with m.errors.catching():
                 fail = m.error_factory(argument.annotation)
                 sort = m.declared.annotations.translate_value_type(hints[name], fail)
@@ -615,6 +639,7 @@ def _starred_parameter_errors(m: MethodContext) -> Iterator[SpecError]:
     for bad in (args.vararg, args.kwarg, *args.kwonlyargs, *args.posonlyargs):
         if bad is not None:
             m.unknown_names.add(bad.arg)
+            m.declared.annotations.failed_methods[m.method] = None
             error = m.make_error(Diagnostic.PARAMETER_STAR, bad)
             yield error.advised(advice if bad is args.kwarg else None)
 
@@ -630,7 +655,10 @@ def check_unsupported_function_features(m: MethodContext) -> None:
     The class body is checked earlier; this also sees a function that is assigned to the class.
     """
     code, args = m.method.__code__, m.node.args
-    if code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR):
+    is_generator = code.co_flags & inspect.CO_GENERATOR and any(
+        isinstance(x, ast.Yield | ast.YieldFrom) for x in ast.walk(m.node)
+    )
+    if is_generator or code.co_flags & (inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR):
         m.errors.add(Diagnostic.ASYNC_OR_GENERATOR.error(span_of(m.method), name=m.name))
     needs_self = m.callee.is_method or m.callee.receiver is not None
     if needs_self and not (args.posonlyargs or args.args or args.vararg):

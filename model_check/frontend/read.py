@@ -7,6 +7,7 @@ fault actions (:mod:`.faults`).
 
 from __future__ import annotations
 
+import ast
 import inspect
 import sys
 from collections.abc import Callable, Iterable
@@ -30,7 +31,8 @@ from ...spec.lang.nodes.inheritance import ClusterMeta
 from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
-from ...spec.lang.source import class_span, method_ast, text_of
+from ...spec.lang.resolution import resolve_name
+from ...spec.lang.source import class_span, method_ast, span_of, text_of
 from ...spec.lang.ties import describe_ties
 from ..ir import nodes as n
 from ..ir import sorts as ir
@@ -46,7 +48,8 @@ from .diagnostics.skipped_statements import remove_refused_statements
 from .diagnostics.special_methods import check_protocol_class
 from .faults import make_network_fault_actions, make_restart_action
 from .functions import translate_action, translate_helper
-from .normal_form.normalise import normalise
+from .normal_form.normalise import is_stricter, normalise
+from .normal_form.refusals import Refusal, list_refusals
 from .normal_form.variables import Function
 from .properties import translate_property, translate_refinement
 from .python_sorts import erase_python_sorts
@@ -220,6 +223,7 @@ def _translate_with_inference(
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
     normal_forms: dict[Any, Function] = {}
+    refusals: set[Refusal] = set()
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         found.normal_forms, found.fixes_order = normal_forms, fixes_order
@@ -232,22 +236,38 @@ def _translate_with_inference(
             if not found.new_strings and not found.has_inferred_new_sorts:
                 return spec, d
         except SpecError as errors:
-            if not (found.has_inferred_new_sorts or _normalise_failed_methods(found)):
+            is_new = found.has_inferred_new_sorts
+            if not (is_new or _normalise_failed(found, errors, refusals, is_cluster(protocol))):
                 if not (is_partial and remove_refused_statements(found, errors)):
                     _raise_with_written_names(errors)
         strings = tuple(sorted({*strings, *found.new_strings}))
         local_sorts = {} if found.new_strings else local_sorts | found.new_locals
 
 
-def _normalise_failed_methods(found: AnnotationTranslator) -> bool:
-    """Return whether there is a new normal form. Plain Python refuses ties by the text as it is
-    written, so a form that would refuse others is of no use."""
-    before = len(found.normal_forms)
-    for method in found.failed_methods.keys() - found.normal_forms.keys():
-        tree = normalise(method)
-        if found.fixes_order or describe_ties(tree) == describe_ties(method_ast(method)):
-            found.normal_forms[method] = tree
-    return len(found.normal_forms) > before
+def _normalise_failed(
+    found: AnnotationTranslator, errors: SpecError, known: set[Refusal], is_node: bool
+) -> bool:
+    """Add to the ``known`` refusals, and return whether there is a new normal form. Plain Python
+    refuses ties by the text as it is written, so a form that would refuse others is of no use."""
+    new, is_changed = list_refusals(errors) - known, False
+    known |= new
+    for method in found.failed_methods:
+        old, written = found.normal_forms.get(method), method_ast(method)
+        lines = range(written.lineno, (written.end_lineno or 0) + 1)
+        if old is None or any(x.line in lines for _, x in new):
+            tree = normalise(method, known, is_node=is_node, is_final=_is_final(found, method))
+            if old is None or ast.dump(tree) != ast.dump(old):
+                if found.fixes_order or describe_ties(tree) == describe_ties(written):
+                    found.normal_forms[method], is_changed = tree, True
+    return is_changed
+
+
+def _is_final(found: AnnotationTranslator, method: Callable[..., Any]) -> bool:
+    """Return whether a function of a module, or a method of a record, is what its name calls."""
+    if method.__qualname__ == (name := method.__name__):
+        return resolve_name(method, name) is method
+    owners = [x for x in found.records if any(vars(y).get(name) is method for y in x.__mro__)]
+    return bool(owners) and all(getattr(x, name) is method for x in owners)
 
 
 def _raise_with_written_names(errors: SpecError) -> None:
@@ -313,6 +333,9 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         refinements,
         doc="" if (doc := inspect.getdoc(protocol)) == inspect.getdoc(Protocol) else doc or "",
         float_operands=tuple(d.float_operands),
+        stricter_methods=tuple(
+            span_of(x) for x, tree in d.annotations.normal_forms.items() if is_stricter(tree, x)
+        ),
         span=at,
     )
 

@@ -412,6 +412,8 @@ class Spec(Node):
     doc: str = ""
     float_operands: tuple[Span, ...] = field(default=(), compare=False, repr=False)
     """The operands of ``/`` that may be so large that Python rounds the result. The IR does not."""
+    stricter_methods: tuple[Span, ...] = field(default=(), compare=False, repr=False)
+    """The methods whose normal form may fail where Python does not, as in a deep recursion."""
 
     @property
     def declared_fields(self) -> tuple[FieldDecl, ...]:

@@ -15,7 +15,7 @@ from . import nodes as n
 from . import walk
 from .sorts import RecordSort
 
-__all__ = ["SplitLoop", "split_object_fields", "substitute"]
+__all__ = ["SplitLoop", "attributes_read", "split_object_fields", "substitute"]
 
 Functions = Callable[[str], n.Function]
 
@@ -108,7 +108,7 @@ class _Splitter:
                 if self.field in self.function(name).reads:
                     raise _NotOneObjectError
                 given = (
-                    self.whole(_attributes_read(self.function, name, i))
+                    self.whole(attributes_read(self.function, name, i))
                     if x == self.place
                     else self.rewrite(x)
                     for i, x in enumerate(arguments)
@@ -141,7 +141,7 @@ class _Splitter:
         return SplitLoop(tuple(load), replace(self.loop, body=body), n.Assign(self.field, new))
 
 
-def _attributes_read(function: Functions, name: str, position: int) -> set[str] | None:
+def attributes_read(function: Functions, name: str, position: int) -> set[str] | None:
     """Return the attributes of an argument that a helper reads; None if it uses the whole."""
     callee = function(name)
     given = n.Var(*callee.parameters[position])
@@ -154,10 +154,7 @@ def _attributes_read(function: Functions, name: str, position: int) -> set[str] 
             uses -= 1
         for i, argument in enumerate(e.args) if isinstance(e, n.Call) else ():
             assert isinstance(e, n.Call)
-            if (
-                argument == given
-                and (more := _attributes_read(function, e.function, i)) is not None
-            ):
+            if argument == given and (more := attributes_read(function, e.function, i)) is not None:
                 found |= more
                 uses -= 1
     return None if uses else found

@@ -70,7 +70,9 @@ def _reachable_code(protocol: type[Any]) -> list[Any]:
 def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
     for base in reversed(cls.__mro__[:-1]):
         getters = (x.fget for x in vars(base).values() if type(x) is property)
+        static = (x for x in vars(base).values() if isinstance(x, staticmethod | classmethod))
         members: list[Any] = [*methods_in_class_body(base).values(), *getters]
+        members += (x.__func__ for x in static)
         yield from filter(is_user_function, members)
 
 

@@ -99,6 +99,8 @@ class SpecError(BallotproofError):
     """False for Python that may be correct, but is outside the specification language."""
     counts_from_end = False
     """True for a computed negative index or bound of a slice, if Python itself accepts it."""
+    is_stricter = False
+    """True for an error of a method's normal form, which the method as it is written lacks."""
     blamed: Span | None = None
     """The user's line that has led to the error, if ``span`` is in the code of a base."""
 

@@ -45,6 +45,7 @@ from .ties import (
     is_keyed_call,
     is_keyed_choice,
     is_pop,
+    is_static,
     is_values_or_set,
     mark_tied_counts,
     match_first_of_set,
@@ -234,7 +235,7 @@ class _Instrumenter(ast.NodeTransformer):
         def describe(source: ast.expr) -> list[ast.expr]:
             is_view = isinstance(source, ast.Call | ast.SetComp)
             owner: ast.expr = ast.Name(function.args.args[0].arg, ast.Load())
-            if function in self.of_module:
+            if function in self.of_module or is_static(function):
                 owner = _call(GLOBALS, [], function)
             return [owner, ast.Dict([], []) if is_view else source]
 

@@ -38,4 +38,4 @@ def as_in_host() -> Iterator[None]:
 def is_error_of_translation(error: SpecError | None) -> bool:
     """Whether plain Python may run a step in which translated node code has this error."""
     codes = Diagnostic.TIE.code, Diagnostic.ERROR_IN_SOME_ORDER.code
-    return error is not None and (error.code in codes or error.counts_from_end)
+    return error is not None and (error.code in codes or error.counts_from_end or error.is_stricter)

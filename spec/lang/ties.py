@@ -15,7 +15,7 @@ from __future__ import annotations
 import ast
 import dataclasses
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, MappingView
 from contextvars import ContextVar
 from enum import Enum
 from functools import lru_cache
@@ -46,6 +46,7 @@ __all__ = [
     "first_match",
     "dict_without_ties",
     "is_pop",
+    "is_static",
     "is_values_or_set",
     "is_keyed_choice",
     "sort_without_ties",
@@ -235,7 +236,7 @@ def _follow_source(function: ast.AST, values: ast.expr) -> ast.expr | None:
         case (
             ast.ListComp(_, [ast.comprehension(_, inner)])
             | ast.GeneratorExp(_, [ast.comprehension(_, inner)])
-            | ast.Call(ast.Name("list"), [inner], [])
+            | ast.Call(ast.Name("list" | "tuple"), [inner], [])
         ):
             return _follow_source(function, inner)
         case ast.Name(name):
@@ -290,7 +291,7 @@ def part_used_of_best(function: ast.AST, call: ast.Call) -> str | None:
 
 def _is_unordered_in_node(owner: object, source: object) -> bool:
     is_sort = isinstance(source, type) and issubclass(source, Sort)
-    is_unordered = isinstance(source, set | frozenset | dict) or (
+    is_unordered = isinstance(source, set | frozenset | dict | MappingView) or (
         is_sort and not issubclass(cast("Any", source), TotalOrder)
     )
     return is_unordered and _refuses_ties_in(owner)
@@ -305,6 +306,11 @@ def _refuses_ties_in(owner: object) -> bool:
 def defines_node(names: Mapping[str, Any]) -> bool:
     """Return whether a module defines a node class. Its functions then refuse ties too."""
     return any(is_node_class(x) and x.__module__ == names.get("__name__") for x in names.values())
+
+
+def is_static(function: ast.FunctionDef | ast.AsyncFunctionDef) -> bool:
+    """Return whether a method takes no instance. It then counts as a function of its module."""
+    return any(ast.unparse(x) in ("staticmethod", "classmethod") for x in function.decorator_list)
 
 
 def _refuse_different(choice: str, values: Iterable[Any], advice: str) -> None:

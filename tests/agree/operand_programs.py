@@ -129,7 +129,7 @@ STRIDE = 1_000_003
 BATCH = 60
 
 HEAD = """
-import heapq, math, operator, statistics
+import functools, heapq, itertools, math, operator, statistics
 from collections import Counter, deque
 from copy import deepcopy
 from dataclasses import replace

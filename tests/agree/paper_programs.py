@@ -52,7 +52,27 @@ GRAMMAR = {
         "x = <INT>;<FUNCTION>;x = <INT>;<CALL>",
         "a = <INT>;b = 0;for i in <RANGE>:;\t<ROUND>;\t<ROUND>;a + 2 * b",
         "a = <INT>;b = 0;i = n;while <WHILE>:;\t<ROUND>;\ti -= 1;a + 2 * b + i",
+        "d, xs = dict(self.lookup), list(self.log);try:;\t<ATTEMPT>;except <CAUGHT>:;\tx = 3;x + len(d) + len(xs)",
+        "d, xs = dict(self.lookup), [*self.log, 2];x = <WITHEFFECT> <OPERATOR> <WITHEFFECT>;x + len(d) + len(xs)",
+        "x = <OPERAND> <CONNECTIVE> <OPERAND> <CONNECTIVE> <INT>;x",
+        "<LIBRARY>",
     ],
+    "ATTEMPT": ["x = <LOOKUP>", "x = <INT> + <LOOKUP>", "x = <LOOKUP> // n", "x = 2 // n + <LOOKUP>", "x = <LOOKUP>;\tx += <LOOKUP>", "xs.append(1);\tx = <LOOKUP>", "d[<INT>] += 1;\tx = 0", "xs.remove(<INT>);\tx = 0", "del d[<INT>];\tx = 0"],
+    "LOOKUP": ["d[<INT>]", "d.pop(<INT>)", "xs[<INT>]", "xs[-1]", "xs.pop()", "xs.index(<INT>)"],
+    "CAUGHT": ["KeyError", "IndexError", "ValueError", "LookupError", "(LookupError, ValueError)"],
+    "WITHEFFECT": ["xs.pop()", "len(xs)", "d.pop(<INT>, 2)", "d.setdefault(<INT>, 2)", "len(d)", "(n := <INT>)", "n", "(xs.pop(0) if n else 1)"],
+    "OPERATOR": ["+", "-", "or", "and"],
+    "OPERAND": ["<INT>", "self.maybe", "self.lookup.get(<INT>)", "1 // n"],
+    "CONNECTIVE": ["or", "or", "and"],
+    "LIBRARY": [
+        "functools.reduce(<REDUCER>, <SOURCE>, <INT>)", "functools.reduce(operator.or_, ({y, n} for y in <SOURCE>), set())",
+        "any(a - b == n for a, b in itertools.permutations(<SOURCE>, 2))", "any(a - b == n for a, b in itertools.product(self.numbers, repeat=2))",
+        "[y for y in range(<INT>, 4, <STRIDE>)]", "type(<ANY>) is Ping",
+        "d = dict(self.lookup);d.update((y + <INT>, n) for y in <SOURCE>);d", "list(self.log).count(self.maybe)", "xs = tuple(<SOURCE>);<USE>", "Ping(*(<INT>,))",
+        "list(map(lambda a, b: a - b, self.log, self.items))", "self.color.value + n",
+    ],
+    "REDUCER": ["max", "min", "operator.add"],
+    "STRIDE": ["2", "len(Node)"],
     "INT": ["n", "1", "0", "2 - n", "len(self.log)"],
     "SOURCE": ["self.table.values()", "self.lookup.values()", "self.numbers", "self.log", "self.lookup"],
     "PART": ["[<INT>]", "list(<SOURCE>)", "[self.table[p] for p in Node if p != self.node]", "[y % 2 for y in <SOURCE>]", "[y for p in Node for y in self.log[:1]]"],
@@ -121,7 +141,29 @@ GRAMMAR = {
         "<GROUPED>",
         "self.last = <TAKEN>",
         "match <SUBJECT>:;\tcase <PATTERN>:;\t\tself.last = 1;\tcase <PATTERN> if r.start:;\t\tself.last = 2",
+        "while <STRIDING>:;\t<STEP>;\tself.done += <GAIN>",
+        "for x in self.each(r):;\t<READER>;@def each(self, r: Case) -> typing.Iterator[int]:;\t<YIELDING>",
+        "self.last = <CONSUMED>;@def each(self, r: Case) -> typing.Iterator[int]:;\t<YIELDING>",
+        "self.again(r, r.start);@def again(self, r: Case, k: int) -> None:;\tif k > 2 or <STOP>:;\t\treturn;\t<STEP>;\tself.again(r, k + 1)",
+        "self.last = self.size(<PASSED>) + N.size(<PASSED>);@@staticmethod;def size(xs: <ABSTRACT>, *, k: int = 1) -> int:;\treturn <MEASURE>",
+        "x = <FRESH> <OPERATOR> <FRESH>;self.output(x);@def fresh(self) -> int:;\tself.done += 1;\treturn self.done - 1",
+        "self.last = next(k for k in itertools.count(<FIELD>) if k not in <PASSED>)",
+        "for k in itertools.count(r.start):;\tif k > 2 or <STOP>:;\t\tbreak;\t<STEP>",
+        "a = <LEVEL>;b = <LEVEL>;self.last = 1 if <ORDERED> else 0",
     ],
+    "STRIDING": ["self.done < 5", "self.done * len(Id) + r.start <= 7", "self.done < 5 and not <STOP>", "7 > 2 * self.done"],
+    "GAIN": ["1", "2", "len(Id)", "r.start + 1"],
+    "YIELDING": ["for v in <YIELDED>:;\t\tif <PASSES>:;\t\t\tyield v.ballot + <FIELD>", "yield <FIELD>;\tyield from self.queue", "return (2 // v.ballot + <FIELD> for v in <YIELDED>)", "yield 1;\tyield 2 // r.start"],
+    "YIELDED": ["r.votes", "self.log", "self.heard"],
+    "FIELD": ["0", "self.last", "self.done"],
+    "READER": ["self.output(x)", "self.last += x", "if x > self.last:;\t\tself.last = x", "self.counts[x] = 1", "self.queue.append(x);\tif len(self.queue) > 3:;\t\tbreak", "if x == 1:;\t\treturn"],
+    "CONSUMED": ["sum(self.each(r))", "max(self.each(r), default=0)", "len(set(self.each(r)))", "1 if 1 in self.each(r) else 0", "1 if any(x == 1 for x in self.each(r)) else 0", "1 if self.each(r) else 0"],
+    "PASSED": ["self.queue", "self.counts", "self.counts.values()", "set(self.queue)", "range(r.start)", "(v.ballot for v in r.votes)"],
+    "ABSTRACT": ["typing.Iterable[int]", "typing.Collection[int]", "set[int]"],
+    "MEASURE": ["len(xs) + k", "sum(xs) + k", "max(xs, default=k) + sum(xs)", "k if 1 in xs else 0", "k if xs else 0"],
+    "FRESH": ["self.fresh()", "self.fresh()", "self.done", "(self.fresh() if r.start else 0)", "self.counts.pop(self.done, 3)"],
+    "LEVEL": ["Level.LOW if r.start else Level.HIGH", "Level.MIDDLE if r.votes else Level.LOW", "Level.MIDDLE"],
+    "ORDERED": ["a <SIGN> b", "(a, 1) <SIGN> (b, r.start)", "max(a, b) is a", "min([a, b]) is Level.LOW", "sorted([a, b])[0] is a", "a.is_high", "a.above(r.start) <SIGN> b.value"],
     "PENDING": ["self.done - r.start in self.best", "self.done < 3", "len(self.voters.get(self.done, ())) > 0", "self.done != 3 and not <STOP>"],
     "STOP": ["self.done > 1", "len(self.log) > 2", "r.start == 1", "self.done not in self.counts"],
     "STEP": ["pass", "self.output(self.done)", "self.last += 2", "self.log.append(Vote(len(self.log), 0, 0))", "self.counts.pop(self.done, None)", "self.counts[self.done + 1] = self.last", "if r.start == 1:;\t\tself.send(self.me, len(self.log))"],
@@ -175,9 +217,20 @@ import bisect, contextlib, functools, heapq, itertools, math, operator, statisti
 import random
 from collections import Counter, defaultdict, deque
 from dataclasses import replace
+from enum import IntEnum
 from ballotproof import *
 from ballotproof import Cluster, Node, loop_invariant
 class Id(TotalOrder): pass
+class Level(IntEnum):
+    HIGH = 5
+    LOW = -1
+    MIDDLE = 2
+    @property
+    def is_high(self) -> bool:
+        return self is Level.HIGH
+    def above(self, k: int) -> int:
+        return self.value - k
+Term = typing.NewType("Term", int)
 @record
 class Vote:
     slot: int

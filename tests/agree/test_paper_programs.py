@@ -99,7 +99,7 @@ def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path
         "self.last = x.slot",
         "while self.done < 2:",
     ]
-    body = "".join(f"        {x}\n" for x in (*lines, "    self.done += 2"))
+    body = "".join(f"        {x}\n" for x in (*lines, "    self.done += self.done + 1"))
     (file := tmp_path / "two_refusals.py").write_text(NODE.replace("BODY", body), encoding="utf-8")
     (refusal,) = list_refusals(file)
     assert [x in refusal.cause for x in lines] == [True, False, True]
@@ -107,7 +107,7 @@ def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path
 
 
 def test_prove_names_the_refusals_of_both_stages_at_once(tmp_path):
-    program = "x = round(r.start);self.last = x;while self.done < 2:;\tself.done += 2"
+    program = "x = round(r.start);self.last = x;while self.done < 2:;\tself.done += self.done + 1"
     (tmp_path / "both.py").write_text(write_node(program), encoding="utf-8")
     _, said = run_here(["prove", "both.py", "--jobs=1"], tmp_path)
     assert ["BP304" in said, "while self.done" in said, "self.last = x" in said] == [1, 1, 0]

@@ -49,6 +49,9 @@ __all__ = ["bound_while", "count_list_changes", "remove_counters"]
 
 ZERO = number(0)
 
+Offset = dict[n.Expr, int]
+"""What a counter has gained, as a :func:`linear_form` of terms that the loop does not change."""
+
 
 class _NoClosedFormError(Exception):
     """The loop changes the variable in some other way."""
@@ -148,29 +151,36 @@ class _Counters:
         self.flag: n.Var | None = found[0] if found else None
         self.body = found[1] if found else s.body
         self.start: list[n.Stmt] = []
-        self._steps: list[tuple[Variable, n.Var, int]] = []
+        self._steps: list[tuple[Variable, n.Var, Offset]] = []
+        self._loop = s
         done = n.Sub(n.Var(s.name, INT), s.domain.low)
         for counter in (x for x in variables.values() if x.sort == INT):
             first = n.Var(f"{counter.name} at the start of {s.name}", INT)
             try:
-                step = self._shift(self.body, counter, first, 0)[1]
+                step = self._shift(self.body, counter, first, {})[1]
             except _NoClosedFormError:
                 continue
             if step:
-                now = n.Add(first, n.Mul(number(step), done))
-                self.body = self._shift(self.body, counter, now, 0)[0]
+                now = n.Add(first, n.Mul(_as_expression(step), done))
+                self.body = self._shift(self.body, counter, now, {})[0]
                 self.start.append(n.Let(first.name, counter))
                 self._steps.append((counter, first, step))
 
+    def _is_stride(self, term: n.Expr) -> bool:
+        """A ``for`` takes only constants, since a sum over its rounds keeps the formulas linear."""
+        s = self._loop
+        changing = {*list_targets(s.body), *(f"${x}" for x in walk.bound_names((s,)))}
+        return term == ONE or (is_while(s) and changing.isdisjoint(reads(term)))
+
     def _shift(
-        self, body: Block, counter: Variable, now: n.Expr, offset: int
-    ) -> tuple[Block, int | None]:
+        self, body: Block, counter: Variable, now: n.Expr, offset: Offset
+    ) -> tuple[Block, Offset | None]:
         """Rewrite a block that starts with the counter at ``now + offset``. Also return the offset
         at its end, or None if it always breaks."""
         result: list[n.Stmt] = []
         stop = None if self.flag is None else make_stop(self.flag)
         for i, s in enumerate(body):
-            value = n.Add(now, number(offset))
+            value = n.Add(now, _as_expression(offset))
             may_break = any(x == stop for x in walk.statements_in((s,)))
             if may_break and body[i + 1 :]:
                 raise _NoClosedFormError
@@ -187,9 +197,9 @@ class _Counters:
                 offset = after
             elif isinstance(s, n.Let | n.Assign) and target_of(s) in reads(counter):
                 step = linear_form(n.Sub(s.value, counter))
-                if step.keys() != {ONE} or walk.may_raise_error(s.value):
+                if not step or not all(map(self._is_stride, step)) or walk.may_raise_error(s.value):
                     raise _NoClosedFormError
-                offset += step[ONE]
+                offset = linear_form(n.Add(sum_of(offset), sum_of(step)))
             elif reads(counter) & list_targets((s,)) or may_break:
                 raise _NoClosedFormError
             else:
@@ -199,11 +209,16 @@ class _Counters:
     def after(self, rounds: n.Expr) -> Block:
         """Return the statements that set the counters after this many complete rounds."""
         return tuple(
-            assign(x, n.Add(first, n.Mul(number(step), rounds))) for x, first, step in self._steps
+            assign(x, n.Add(first, n.Mul(_as_expression(step), rounds)))
+            for x, first, step in self._steps
         )
 
     def unless_ended(self, block: Block) -> Block:
         return block if self.flag is None else (n.Branch(self.flag, block, ()),)
+
+
+def _as_expression(offset: Offset) -> n.Expr:
+    return number(offset.get(ONE, 0)) if offset.keys() <= {ONE} else sum_of(offset)
 
 
 def remove_counters(s: n.Loop, variables: Variables) -> Block | None:
@@ -225,9 +240,11 @@ def bound_while(s: n.Loop, variables: Variables) -> Block | None:
     plain = inline_stable_locals(body, variables)
     deciding = slice_block(plain, list_sources(plain, reads(found.flag)))
     own = {i.name, *walk.bound_names(body)} - {x.name for x in variables.values()}
-    guesses = (y for x in walk.subexpressions(deciding) for y in _guess_rounds(x, i))
-    bounds = [x for x in dict.fromkeys(guesses) if own.isdisjoint(_free_names(x))]
-    if not bounds:
+    for guess in (_guess_rounds, _guess_strides):
+        guesses = (y for x in walk.subexpressions(deciding) for y in guess(x, i))
+        if bounds := [x for x in dict.fromkeys(guesses) if own.isdisjoint(_free_names(x))]:
+            break
+    else:
         return None
     last = move_to(_only_exits(body, make_stop(found.flag)), i, most)
     turns = n.Range(ZERO, most, SeqSort(INT))
@@ -263,6 +280,32 @@ def _guess_rounds(e: n.Expr, i: n.Var) -> Iterator[n.Expr]:
                     yield from _rounds_to_last_key(x.right, its, each, i)
         case _:
             pass
+
+
+def _guess_strides(e: n.Expr, i: n.Var) -> Iterator[n.Expr]:
+    """Yield the rounds that close the first gap of a comparison, if each takes off at least 1.
+    That covers any stride, such as ``len(Id)`` for the slots of one owner. A remainder has taken
+    each of its values after as many rounds as its divisor."""
+    if isinstance(e, n.Mod) and _degree(e.left, i) == 1:
+        yield e.right
+    if isinstance(e, n.Lt | n.Le) and e.left.sort == INT:
+        gap = n.Add(n.Sub(e.right, e.left), number(isinstance(e, n.Le)))
+        if _degree(gap, i) == 1:
+            first = substitute(gap, i, ZERO)
+            yield from (first, n.Sub(ONE, first))
+
+
+def _degree(e: n.Expr, i: n.Var) -> int:
+    """Return the degree of an expression as a polynomial in ``i``; more than 1 if it is none."""
+    match e:
+        case n.Add(a, b) | n.Sub(a, b):
+            return max(_degree(a, i), _degree(b, i))
+        case n.Mul(a, b):
+            return _degree(a, i) + _degree(b, i)
+        case n.LetIn(name, value, body):
+            return _degree(substitute(body, n.Var(name, value.sort), value), i)
+        case _:
+            return 1 if e == i else 2 * (i.name in walk.variable_names(e))
 
 
 def _rounds_to_last_key(key: n.Expr, own: n.Expr, each: n.Generator, i: n.Var) -> Iterator[n.Expr]:

@@ -41,7 +41,7 @@ ONE = n.Literal(1, INT)
 
 
 def number(value: int) -> n.Expr:
-    return n.Literal(value, INT)
+    return n.Literal(int(value), INT)  # a bool would be shown to the solver as one
 
 
 def target_of(s: n.Stmt) -> str | None:

@@ -53,6 +53,7 @@ class RuntimeErrorWithTrace(SpecError):
     def __init__(self, error: SpecError, behaviour: Behaviour | None) -> None:
         super().__init__(error.code, error.message, error.advice, error.span)
         self.counts_from_end, self.blamed = error.counts_from_end, error.blamed
+        self.is_stricter = error.is_stricter
         self.behaviour = behaviour
         self.instance = ""  # its target and options, if the user did not choose it
 

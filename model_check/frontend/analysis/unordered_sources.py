@@ -21,6 +21,8 @@ def is_unordered_in_node(m: MethodContext, source: ast.expr | None, scope: Scope
         return False
     if isinstance(source, ast.Call | ast.SetComp):
         return True
+    if isinstance(source, ast.Name) and source.id in m.callee.views:
+        return True
     if (cls := m.resolve_class(source, scope)) is not None:
         return issubclass(cls, Sort) and not issubclass(cls, TotalOrder)
     return isinstance(

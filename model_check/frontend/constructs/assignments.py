@@ -37,7 +37,12 @@ from ..dispatch import (
     translate_expression,
     translate_value_or_condition,
 )
-from ..places import ELEMENT, make_alias_to_place, save_in_temporary
+from ..places import (
+    ELEMENT,
+    make_alias_to_place,
+    save_in_temporary,
+    snapshot_invalidated_references,
+)
 from ..python_sorts import (
     DictSort,
     ListSort,
@@ -467,8 +472,7 @@ def _unpack_tuple(
     """Translate tuple unpacking, ``a, self.b = pair``."""
     refuse_reordered_stores(m, target)
     if isinstance(value, ast.Tuple) and _can_assign_sequentially(m, target.elts, value.elts, scope):
-        pairs = zip(target.elts, value.elts, strict=True)
-        return [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
+        return _assign_in_turn(m, target.elts, value.elts, scope, node)
     if (saved := _assign_after_saving_values(m, target, value, scope, node)) is not None:
         return saved
     e = translate_expression(m, value, scope)
@@ -523,8 +527,19 @@ def _assign_after_saving_values(
     if not has_objects or not _can_assign_sequentially(m, target.elts, values, scope):
         scope.names.restore(names)
         return None
-    pairs = zip(target.elts, values, strict=True)
-    return result + [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
+    return result + _assign_in_turn(m, target.elts, values, scope, node)
+
+
+def _assign_in_turn(
+    m: MethodContext, targets: list[ast.expr], values: list[ast.expr], scope: Scope, node: ast.stmt
+) -> list[n.Stmt]:
+    """In ``old, self.f = self.f, set()``, the name keeps the object that the field had."""
+    result, outer = list[n.Stmt](), set(scope.locals)
+    for target, value in zip(targets, values, strict=True):
+        own = {name: x for name, x in scope.locals.items() if name not in outer}
+        statements = _assign_to_target(m, target, value, scope, node)
+        result += snapshot_invalidated_references(m, node, statements, own, scope) + statements
+    return result
 
 
 def split_sequence_for_unpacking(

@@ -42,7 +42,7 @@ from .collections import (
     translate_set_elements,
 )
 from .names import make_set_of_whole_sort
-from .ordering import translate_min_max_by_key
+from .ordering import list_comparable_parts, translate_min_max_by_key
 from .pair_quantifiers import translate_pair_quantifier
 
 __all__ = ["translate_as_set"]
@@ -81,6 +81,11 @@ def translate_all_any_sum(
     return translate_comprehension(m, FOLDS[name], argument, scope, node)
 
 
+def _is_compared_by_parts(m: MethodContext, e: n.Expr) -> bool:
+    is_member = isinstance(e.sort, ir.EnumSort) and list_comparable_parts(m, e) is not None
+    return is_member or isinstance(e.sort, ir.TupleSort | ir.RecordSort)
+
+
 @register_builtin("min", "max")
 def translate_min_max(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
@@ -102,7 +107,7 @@ def translate_min_max(
         case [_, _, *_] if not node.keywords:
             parts = [unwrap_with_none_check(translate_expression(m, a, scope)) for a in node.args]
             result = parts[0]
-            if isinstance(result.sort, ir.TupleSort | ir.RecordSort):
+            if _is_compared_by_parts(m, result):
                 return translate_min_max_by_key(m, name, node, scope)
             if any(p.sort != result.sort for p in parts) or not is_ordered(result.sort):
                 raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
@@ -112,7 +117,7 @@ def translate_min_max(
         case _:
             raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     body = unwrap_optional(e.body, passed_on=True)
-    if isinstance(body.sort, ir.TupleSort | ir.RecordSort):
+    if _is_compared_by_parts(m, body):
         return translate_min_max_by_key(m, name, node, scope)
     if not is_ordered(body.sort):
         raise m.make_error(Diagnostic.MIN_MAX, node, name=name)

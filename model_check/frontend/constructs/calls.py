@@ -17,7 +17,7 @@ from typing import Any
 from ....spec.lang.callees import is_user_function
 from ....spec.lang.choices import all_values
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import Span
+from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.network import Network
 from ....spec.lang.node import CopyOf, recovered
 from ....spec.lang.nodes.description import is_node_class
@@ -31,7 +31,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..analysis.local_uses import METHODS
 from ..analysis.narrowing import narrow_if_true
-from ..builders import fresh_variable, make_generator
+from ..builders import fresh_variable, make_generator, tuple_items
 from ..coercion import (
     cast_with_type_test,
     element_sort_of,
@@ -92,8 +92,9 @@ from .networks import make_deliverable_messages_expr, resolve_network_field
 from .node_code import recovery_as_constructor
 from .only_best import is_over_collection_of_node, translate_first_of_set, translate_only_best
 from .set_functions import READERS, make_record_copy_with_keywords, translate_dataclass_replace
+from .static_methods import resolve_static_call
 
-__all__ = ["is_super", "translate_map_comprehension"]
+__all__ = ["expand_starred_arguments", "is_super", "translate_map_comprehension"]
 
 LIBRARY_FUNCTIONS = (dataclasses.replace, copy.deepcopy, deque, Counter, math.ceil, math.floor)
 
@@ -104,6 +105,9 @@ def translate_call(
 ) -> n.Expr:
     if is_random_function(m, m.resolve_object(node.func, scope)):
         return translate_draw(m, node, scope)
+    node = expand_starred_arguments(m, node, scope)
+    if (static := resolve_static_call(m, node, scope)) is not None:
+        return translate_value_returning_call(m, *static, scope, False)
     match node.func:
         case ast.Name(id=name) if name not in scope.locals:
             return _translate_global_call(m, name, node, scope, expect)
@@ -122,6 +126,21 @@ def translate_call(
             what = f"a call of `{ast.unparse(node.func)}`"
             advice = "methods of the protocol, records and a few built-in functions can be called"
             raise m.unsupported_error(node, what, advice)
+
+
+def expand_starred_arguments(m: MethodContext, node: ast.Call, scope: Scope) -> ast.Call:
+    """Write ``f(*pair)`` as ``f(pair[0], pair[1])``, if the length of the tuple is known."""
+    arguments: list[ast.expr] = []
+    for x in node.args:
+        parts = [x]
+        with suppress(SpecError):  # the call itself reports it
+            if isinstance(x, ast.Starred):
+                whole = unwrap_with_none_check(translate_expression(m, x.value, scope))
+                parts = [m.wrap_ir_in_ast_node(y, x) for y in tuple_items(whole) or ()] or parts
+        arguments += parts
+    if arguments == node.args:
+        return node
+    return ast.copy_location(ast.Call(node.func, arguments, node.keywords), node)
 
 
 def _translate_global_call(

@@ -20,6 +20,7 @@ from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set, note_locals_bound_to_sets
 from ..analysis.commuting_sends import without_commuting_sends
 from ..analysis.invariant_statements import without_invariant_statement
+from ..analysis.lazy_calls import check_loop_over_lazy_call
 from ..analysis.loop_dependence import find_order_dependence
 from ..analysis.narrowing import narrow_by_test
 from ..analysis.signature_inference import RESULT, record_possible_sort
@@ -181,6 +182,7 @@ def _translate_for_without_else(
     if m.skipped_statements > gaps:
         return [*before, replace(loop, body=replace_jumps(loop.body, lambda _: ()))]
     refuse_changed_containers(m, node, loop, containers)
+    check_loop_over_lazy_call(m, node, loop)
     changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
     fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
     search = lower_search_loop_to_any(m.declared, loop, fixed, scope) if exits else None

@@ -57,6 +57,7 @@ __all__ = [
     "translate_dict_get",
     "translate_frozen_dict",
     "translate_key_membership",
+    "write_dict_of_pairs",
 ]
 
 
@@ -188,15 +189,23 @@ def translate_dict_call(
     if not node.args and not node.keywords:
         return translate_dict_display(m, ast.copy_location(ast.Dict([], []), node), scope, expect)
     (argument,) = m.expect_arguments(node, 1, "dict")
-    if isinstance(argument, ast.GeneratorExp):
-        argument = ast.copy_location(ast.ListComp(argument.elt, argument.generators), argument)
-    if _has_pairs(m, argument, scope):
-        k, v = (ast.Name(x, ast.Load()) for x in "kv")
-        each = ast.comprehension(ast.Tuple([k, v], ast.Store()), argument, [], 0)
-        written = ast.fix_missing_locations(ast.copy_location(ast.DictComp(k, v, [each]), node))
+    if (written := write_dict_of_pairs(m, argument, node, scope)) is not None:
         source = source_of_entries(m.node, node)
         return translate_dict_comprehension(m, written, scope, expect, source)
     return _translate_dict_copy(m, argument, node, scope)
+
+
+def write_dict_of_pairs(
+    m: MethodContext, pairs: ast.expr, at: ast.expr, scope: Scope
+) -> ast.DictComp | None:
+    """Return ``{k: v for k, v in pairs}``, or None if ``dict`` would copy that argument."""
+    if isinstance(pairs, ast.GeneratorExp):
+        pairs = ast.copy_location(ast.ListComp(pairs.elt, pairs.generators), pairs)
+    if not _has_pairs(m, pairs, scope):
+        return None
+    k, v = (ast.Name(x, ast.Load()) for x in "kv")
+    each = ast.comprehension(ast.Tuple([k, v], ast.Store()), pairs, [], 0)
+    return ast.fix_missing_locations(ast.copy_location(ast.DictComp(k, v, [each]), at))
 
 
 def _has_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> bool:

@@ -474,7 +474,10 @@ def translate_count_or_index(
     """Translate ``items.count(x)`` or ``items.index(x)``."""
     assert isinstance(items.sort, ir.SeqSort | UnorderedListSort)
     (argument,) = m.expect_arguments(node, 1, name)
-    given, at, of = translate_immutable_value(m, argument, scope), m.span(node), items.sort.of
+    given, at = translate_immutable_value(m, argument, scope), m.span(node)
+    of = own = items.sort.of
+    if isinstance(given.sort, ir.OptionSort) and given.sort.of == own:
+        of = given.sort  # to look for None is no error
     if join_sorts(given.sort, of) != of or has_unknown_element_sort(of):
         raise m.make_error(Diagnostic.EXPECTED, argument, expected=of, found=given.sort)
     refuse_inexact_equality(m, given.sort, of, node)
@@ -482,13 +485,14 @@ def translate_count_or_index(
         rounds = translate_iteration_source(m, m.wrap_ir_in_ast_node(items, node), scope)
     else:
         rounds = make_indexed_iterable(
-            n.Size(items, span=at), lambda i: n.SeqItem(items, i, of, span=at)
+            n.Size(items, span=at), lambda i: n.SeqItem(items, i, own, span=at)
         )
     i = fresh_variable(scope, "i", rounds.sort, at)
     op, body = (n.FoldOp.SUM, make_int_literal(1, at)) if name == "count" else (n.FoldOp.MIN, i)
 
     def search(x: n.Expr) -> n.Expr:
-        found = make_generator(i, rounds.domain, n.Eq(rounds.element(i), x, span=at))
+        item = m.coerce(rounds.element(i), of, node)
+        found = make_generator(i, rounds.domain, n.Eq(item, x, span=at))
         return n.Fold(op, body, (found,), ir.INT, span=at)
 
     return make_let_expression(scope, m.coerce(given, of, argument), search)

@@ -64,7 +64,7 @@ from .collections import (
     translate_map_key,
     translate_slice_bounds,
 )
-from .dicts import translate_dict_get, translate_key_membership
+from .dicts import translate_dict_get, translate_key_membership, write_dict_of_pairs
 from .lists import translate_count_or_index, translate_ordered_iterable
 from .only_best import make_only_value
 from .ordering import build_insertion_sort
@@ -306,7 +306,10 @@ def _translate_dict_mutation(
 ) -> Effect:
     m, of, at, scope = c.m, c.of, c.at, c.scope
     if name == "update":
-        more = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort)
+        (argument,) = m.expect_arguments(node, 1, name)
+        is_dict = type(sort) is not DictSort or isinstance(argument, ast.Dict | ast.DictComp)
+        written = None if is_dict else write_dict_of_pairs(m, argument, argument, scope)
+        more = c.translate_stored_value(written or argument, sort)
         first, new = c.evaluate_into_local(more, "more")
         pair = fresh_variable(scope, "entry", sort.pair_sort, at)
         replaced = make_has_key_test(m, new, n.TupleItem(pair, 0, sort.key, span=at), scope, at)
@@ -316,6 +319,7 @@ def _translate_dict_mutation(
         return [
             first,
             *c.assign_new_value(n.UnionOf(kept, new, sort, span=at), new, replaces=ELEMENT),
+            *(c.refuse_iterator_over_mutated_object(more, argument) if written else ()),
         ], None
     given = m.expect_arguments(node, 1 if name == "pop" and len(node.args) < 2 else 2, name)
     if name == "pop" and len(given) == 2:

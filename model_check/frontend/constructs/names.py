@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import inspect
 from collections.abc import Callable
-from enum import Enum
+from enum import Enum, Flag
 from typing import Any
 
 from ....spec.lang.callees import is_user_function
@@ -49,6 +49,7 @@ from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 
 __all__ = [
+    "make_value_of_member",
     "make_record_field_access",
     "make_set_of_whole_sort",
     "resolve_method",
@@ -180,6 +181,10 @@ def translate_attribute(
         )
     if is_sort_or_enum(m.resolve_class(node, scope)):
         raise m.make_error(Diagnostic.SORT_AS_VALUE, node, name=ast.unparse(node))
+    if cls is not None and is_node_class(cls) and node.attr not in cls.__dataclass_fields__:
+        value = getattr_static(cls, node.attr)
+        if value is not None and (constant := _translate_python_object(m, value, m.span(node))):
+            return constant
     if cls is not None:
         advice = "the only class attributes that are values are enumeration members and `first()`"
         raise m.unsupported_error(node, f"an attribute of the class {cls.__name__}", advice)
@@ -196,7 +201,23 @@ def translate_attribute(
         )
     if (constant := _translate_constant_of_node(m, of, node)) is not None:
         return force_evaluation(of, constant)
+    if node.attr == "value" and (number := make_value_of_member(m, of)) is not None:
+        return number
     return make_record_field_access(m, of, node.attr, node)
+
+
+def make_value_of_member(m: MethodContext, e: n.Expr) -> n.Expr | None:
+    """Build ``e.value`` for a member of an enumeration of ints; return None for anything else."""
+    cls, at = m.declared.annotations.python_class_of_sort(e.sort), e.span
+    if cls is None or not issubclass(cls, Enum) or issubclass(cls, Flag):
+        return None
+    if any(type(x.value) is not int for x in cls):
+        return None
+    result: n.Expr = n.Literal(0, ir.INT, span=at)
+    for x in cls:
+        test = n.Eq(e, make_literal(m, x, at), span=at)
+        result = n.If(test, make_literal(m, x.value, at), result, ir.INT, span=at)
+    return result
 
 
 def _translate_constant_of_node(m: MethodContext, of: n.Expr, node: ast.Attribute) -> n.Expr | None:
@@ -217,12 +238,13 @@ def _wrap_in_call_node(node: ast.Attribute) -> ast.Call:
 
 
 def resolve_record_member(m: MethodContext, sort: ir.Sort, name: str) -> Any:
-    """Return the method or property of this name that the user has given to a record, or None.
-    A union of immutable records has those that all its members inherit from one class."""
+    """Return the method or property of this name that the user has given to a record or an
+    enumeration, or None. A union of immutable records has those that all inherit from one class."""
     if isinstance(sort, ir.UnionSort) and not mutable_part_sorts(sort):
         first, *others = (resolve_record_member(m, x, name) for x in sort.records)
         return first if all(x is first for x in others) else None
-    if not isinstance(sort, ir.RecordSort) or sort.field(name) or name.startswith("__"):
+    is_free = isinstance(sort, ir.RecordSort) and not sort.field(name)
+    if not (is_free or isinstance(sort, ir.EnumSort)) or name.startswith("__"):
         return None
     member = getattr_static(m.declared.annotations.python_class_of_sort(sort) or object, name)
     return member if type(member) is property or is_user_function(member) else None

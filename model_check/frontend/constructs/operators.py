@@ -273,7 +273,7 @@ def _translate_order_comparison(
         )
     else:
         a, b = unwrap_optional(a), unwrap_optional(b)
-        if isinstance(a.sort, ir.TupleSort | ir.RecordSort):
+        if isinstance(a.sort, ir.TupleSort | ir.RecordSort | ir.EnumSort):
             low, high = (b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)
             strict = isinstance(op, ast.Lt | ast.Gt)
             if test := make_lexicographic_comparison(m, low, high, scope, strict=strict):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable
 from dataclasses import replace
+from enum import IntEnum
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.ties import is_keyed_call, source_of_sorted, tie_choices
@@ -32,6 +33,7 @@ from ..python_sorts import DictSort, ListSort, is_hashable
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 from .collections import iterable_to_generators, translate_to_generators_and_element
+from .names import make_value_of_member
 
 __all__ = [
     "build_insertion_sort",
@@ -54,10 +56,10 @@ def list_comparable_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | None:
         return [
             n.If(e, make_int_literal(1, e.span), make_int_literal(0, e.span), ir.INT, span=e.span)
         ]
-    items = tuple_items(e)
-    if isinstance(e.sort, ir.RecordSort) and has_generated_order(
-        m.declared.annotations.python_class_of_sort(e.sort)
-    ):
+    items, cls = tuple_items(e), m.declared.annotations.python_class_of_sort(e.sort)
+    if cls is not None and issubclass(cls, IntEnum):
+        return [*filter(None, [make_value_of_member(m, e)])] or None
+    if isinstance(e.sort, ir.RecordSort) and has_generated_order(cls):
         items = tuple(n.Attr(e, name, x, span=e.span) for name, x in e.sort.fields)
     parts = [list_comparable_parts(m, x) for x in items or ()]
     return [x for part in parts for x in part or ()] if parts and None not in parts else None

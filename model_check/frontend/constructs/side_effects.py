@@ -20,8 +20,9 @@ from ...ir import sorts as ir
 from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set
 from ..analysis.commuting_sends import has_channels
+from ..analysis.lazy_calls import lazy_call_error, returns_list_instead
 from ..analysis.local_uses import MUTATING, is_mutated_through_name
-from ..builders import fresh_variable, widen_to_sort
+from ..builders import fresh_variable, make_assertion, make_bool_literal, widen_to_sort
 from ..coercion import has_unknown_element_sort, strip_optional, unwrap_optional
 from ..context import Callee, MethodContext, getattr_static
 from ..dispatch import PRELUDES, register_expression, translate_block, translate_expression
@@ -33,18 +34,24 @@ from ..functions import (
     note_argument_sorts_for_inference,
     read_signature,
     resolve_super_call,
+    translate_argument,
     translate_effect_call,
 )
 from ..jumps import replace_jumps
 from ..places import make_alias_to_place, split_place_into_root_and_path
 from ..python_sorts import is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, NameAllocator, Scope
+from ..specialisation import is_lazy
 from .assignments import translate_local_assignment
-from .calls import is_super
+from .calls import expand_starred_arguments, is_super
 from .mutation import Effect, translate_mutating_call
 from .names import resolve_record_member
 from .node_code import is_node_method, translate_node_method
 from .ordering import translate_nondeterministic_tie_break
+from .static_methods import resolve_static_call
+
+FIXED_ORDER_DEPTH = 2
+"""How often a sampled handler expands a helper within itself. A deeper call ends that run."""
 
 
 @register_expression(ast.NamedExpr)
@@ -215,8 +222,10 @@ def _translate_call_with_side_effect(
         and (choice := translate_nondeterministic_tie_break(m, node, scope)) is not None
     ):
         return choice
-    callee, receiver = None, None
-    if is_user_function(function := m.resolve_object(func, scope)):
+    callee, receiver, node = None, None, expand_starred_arguments(m, node, scope)
+    if (static := resolve_static_call(m, node, scope)) is not None:
+        (callee, node), function = static, None
+    elif is_user_function(function := m.resolve_object(func, scope)):
         callee = Callee(function, is_method=False)
     elif isinstance(func, ast.Attribute) and m.is_self(func.value, scope):
         function = getattr_static(m.declared.protocol, func.attr)
@@ -293,12 +302,19 @@ def _inline_helper_call(
     inner.result, inner.caller = result, m
     inner.borrowed = m.assignable_locals(scope)
     if (key := f"{id(callee.function)} expanded") in d.open:
-        raise Diagnostic.RECURSIVE_HELPER.error(at, name=inner.name)
+        if not m.fixes_order or result is not None:
+            raise Diagnostic.RECURSIVE_HELPER.error(at, name=inner.name)
+        if d.open.count(key) == FIXED_ORDER_DEPTH:
+            return [make_assertion(scope, make_bool_literal(False, at), at)], None
+    if returns_list_instead(m, callee):
+        raise lazy_call_error(m, node)
     statements: list[n.Stmt] = []
     bindings: dict[str, LocalBinding] = {}
     given = match_arguments(m, callee, [p.name for p in parameters], node, receiver)
     for p in parameters:
-        value = translate_expression(m, given[p.name], scope, p.sort)
+        if p.name in dict(callee.sorts) and is_lazy(given[p.name]):  # it would see the effects
+            raise lazy_call_error(m, given[p.name])
+        value = translate_argument(m, callee, p.name, given[p.name], scope, p.sort)
         reference = make_alias_to_place(inner, p.name, value, scope, statements)
         if reference is None or reference.sort != p.sort:
             reference = fresh_variable(scope, p.name, p.sort, at)

@@ -4,14 +4,20 @@ from __future__ import annotations
 
 import ast
 import builtins
+import dataclasses
 import itertools
+import keyword
+import operator
 import sys
+import typing
 from collections.abc import Callable
 from typing import Any
 
+from ....spec.lang.model import is_class
 from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.resolution import resolve_expression, resolve_name
 from ....spec.lang.syntax_trees import locate, names_in, rewrite, substitute, template
+from ....spec.lang.values import Sort
 from .variables import Function, Versions, rename_bound_variables
 
 __all__ = ["expand_library_calls", "has_usual_builtins"]
@@ -20,6 +26,7 @@ DEFINITIONS = {
     ("builtins", "divmod", 2): "(a // b, a % b)",
     ("builtins", "filter", 2): "(x for x in b if a(x))",
     ("builtins", "map", 2): "(a(x) for x in b)",
+    ("builtins", "map", 3): "(a(x, y) for x, y in zip(b, c))",
     ("builtins", "sum", 2): "sum(a) + b",
     ("heapq", "nlargest", 2): "sorted(b, reverse=True)[: a if a > 0 else 0]",
     ("heapq", "nsmallest", 2): "sorted(b)[: a if a > 0 else 0]",
@@ -30,13 +37,26 @@ DEFINITIONS = {
     ("statistics", "median_high", 1): "sorted(a)[len(sorted(a)) // 2]",
     ("statistics", "median_low", 1): "sorted(a)[(len(sorted(a)) - 1) // 2]",
 }
-"""By the module, the name and the number of arguments, which are called ``a`` and ``b``."""
+"""By the module, the name and the number of arguments, which are called ``a``, ``b`` and ``c``."""
+BUILTINS = (
+    "all", "enumerate", "frozenset", "isinstance", "len", "list", "max", "min", "range", "set",
+    "sorted", "sum", "tuple", "zip",
+)  # fmt: skip
+REDUCTIONS = {
+    max: "max([c, *b])",
+    min: "min([c, *b])",
+    operator.add: "c + sum(b)",
+}
+"""``functools.reduce(a, b, c)``, by the function ``a``."""
 
 
 def has_usual_builtins(method: Callable[..., Any]) -> bool:
     """Return whether the names that the rewrites use mean the built-in functions."""
-    names = ("all", "len", "list", "max", "set", "sorted", "sum", "tuple", "zip")
-    return all(resolve_name(method, x) is getattr(builtins, x) for x in names)
+    return all(resolve_name(method, x) is getattr(builtins, x) for x in BUILTINS)
+
+
+def _is_attribute_name(text: str) -> bool:
+    return text.isidentifier() and not keyword.iskeyword(text)
 
 
 def _are_collections(a: ast.expr, b: ast.expr) -> bool:
@@ -63,11 +83,29 @@ def _sort_by_assignment(s: ast.Expr) -> ast.stmt | None:
 def expand_library_calls(tree: Function, method: Callable[..., Any], versions: Versions) -> None:
     operands = set[ast.AST]()  # there, the keys of a dict are a set
     copied = {x.iter for x in ast.walk(tree) if isinstance(x, ast.For)}
+    domains = copied | {x.iter for x in ast.walk(tree) if isinstance(x, ast.comprehension)}
     values = {x.value for x in ast.walk(tree) if isinstance(x, ast.Assign)} | copied
 
     def is_call(node: ast.Call, module: str, name: str) -> bool:
         function = getattr(sys.modules.get(module), name, None)
         return function is not None and resolve_expression(method, node.func) is function
+
+    def is_iterated(node: ast.Call, module: str, name: str) -> bool:
+        """Return whether this is such a call, and a list would serve as well."""
+        return node in domains and is_call(node, module, name)
+
+    def is_stride(step: ast.expr) -> bool:
+        match step:
+            case ast.Constant(int(k)):
+                return k > 1
+            case ast.Call(ast.Name("len"), [of], []):
+                return is_class(resolve_expression(method, of), Sort)  # which is never empty
+            case _:
+                return False
+
+    def is_final_record(node: ast.expr) -> bool:
+        cls = resolve_expression(method, node)
+        return isinstance(cls, type) and dataclasses.is_dataclass(cls) and not cls.__subclasses__()
 
     def find_definition(node: ast.Call) -> str | None:
         match node.args:
@@ -80,10 +118,26 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 and resolve_expression(method, getattr(node.func, "value", node)) is itertools.chain
             ):
                 return "(y for x in a for y in x)"
+            case [f, _, start] if is_call(node, "functools", "reduce"):
+                function = resolve_expression(method, f)
+                if function is operator.or_ and ast.unparse(start) in ("set()", "frozenset()"):
+                    return f"{ast.unparse(start)[:-2]}(y for x in b for y in x & x)"  # only sets
+                return next((x for known, x in REDUCTIONS.items() if known is function), None)
+            case [of, ast.Constant(2)] if is_iterated(node, "itertools", "permutations"):
+                if is_class(resolve_expression(method, of), Sort):
+                    return "[(x, y) for x in a for y in a if x != y]"
+                each = "for i, x in enumerate([*a]) for j, y in enumerate([*a])"
+                return f"[(x, y) {each} if i != j]"
+            case [_, _, step] if is_iterated(node, "builtins", "range") and is_stride(step):
+                return "[x for x in range(a, b) if (x - a) % c == 0]"
             case [ast.Constant(int())] if is_call(node, "operator", "itemgetter"):
                 return "lambda x: x[a]"
-            case [ast.Constant(str(name))] if is_call(node, "operator", "attrgetter"):
-                return f"lambda x: x.{name}" if name.isidentifier() else None
+            case [_, *_] if is_call(node, "operator", "attrgetter"):
+                names = [str(x.value) if isinstance(x, ast.Constant) else "" for x in node.args]
+                parts = ", ".join(f"x.{x}" for x in names)
+                return f"lambda x: ({parts})" if all(map(_is_attribute_name, names)) else None
+            case [_] if isinstance(resolve_expression(method, node.func), typing.NewType):
+                return "a"
             case _:
                 fitting = (x for x in DEFINITIONS if x[2] == len(node.args))
                 return next((DEFINITIONS[x] for x in fitting if is_call(node, *x[:2])), None)
@@ -113,6 +167,17 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 test = "all(y in z for z in a)" if verb == "intersection" else "True"
                 text = f"set(y for _ in [max(0 for x in a)] for x in a for y in x if {test})"
                 return expand(text, node, [rewrite(a, instead)])  # the `max` fails if there is none
+            case ast.Compare(
+                ast.Call(_, [a], []) as call,
+                [ast.Is() | ast.Eq() | ast.IsNot() | ast.NotEq() as op],
+                [b],
+            ) if is_call(call, "builtins", "type") and is_final_record(b):
+                sign = "" if isinstance(op, ast.Is | ast.Eq) else "not "
+                return expand(f"{sign}isinstance(a, b)", node, [rewrite(a, instead), b])
+            case ast.Call(f, [a], [ast.keyword("repeat", ast.Constant(2))]) if is_iterated(
+                node, "itertools", "product"
+            ) and isinstance(a, ast.Name | ast.Attribute):
+                return expand("[(x, y) for x in a for y in a]", node, [a])
             case ast.Dict([None, None], [a, b]):
                 return expand("{**a} | b", node, rewrite([a, b], instead))
             case ast.BinOp(ast.Constant(2), ast.Pow(), a):
@@ -139,7 +204,7 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
 
     def expand(text: str, at: ast.AST, given: list[ast.expr]) -> ast.expr:
         rename_bound_variables(definition := template(text, at), versions)
-        return substitute(definition, dict(zip("ab", given, strict=False)))
+        return substitute(definition, dict(zip("abc", given, strict=False)))
 
     if has_usual_builtins(method):
         tree.body = rewrite(tree.body, instead)

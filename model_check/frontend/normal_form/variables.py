@@ -17,6 +17,7 @@ from ....spec.lang.syntax_trees import locate
 from ..scope import VERSION_MARK, without_versions
 
 __all__ = [
+    "COMPREHENSIONS",
     "Function",
     "Versions",
     "blocks_in",

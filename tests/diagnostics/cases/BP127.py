@@ -19,7 +19,7 @@ class Numbers(Protocol):
 
     @action
     def draw(self, s: Server) -> None:
-        self.number[s] = 1 + self.fresh()
+        self.number[s] = max(1 + self.fresh() for _ in Server)
 
     def fresh(self) -> int:
         self.next_number += 1

@@ -19,7 +19,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        require(self.leader is None and (n := self.votes[s]) > 1 and n < 4)
+        require(self.leader is None and 1 < (n := self.votes[s]) < 4 and n != 2)
         self.leader = s
 
 

@@ -19,7 +19,8 @@ class Votes(Protocol):
 
     @action
     def vote(self, s: Server) -> None:
-        self.old = self.new or self.old
+        if (self.new or s in self.old) == (s in self.new):
+            self.old = self.new
 
 
 MODEL = Model(name="2 servers", protocol=Votes, sizes={Server: 2})

@@ -46,6 +46,14 @@ def test_a_large_int_is_refused_only_if_native_code_was_asked_for():
             check(model, engine=Engine.NATIVE)
 
 
+def test_a_recursion_may_be_deeper_than_a_translated_loop_is_long():
+    with load("deep_recursion") as (model,):
+        assert is_translated(model)
+        assert isinstance(check(model), Holds)
+    with load("deep_recursion", "(0, 40)", "(0, 32)") as (model,):
+        assert isinstance(check(model), Violated)
+
+
 def test_a_node_may_pickle_a_set():
     with load("pickled_disk") as (model,):
         verdict = check(model)

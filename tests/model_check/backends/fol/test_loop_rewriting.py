@@ -137,6 +137,8 @@ READ = {
     "a table that the body changes": DECIDED + "while self.done in self.best:\n"
     " del self.best[self.done]\n self.done += 1",
     "append some": "for e in r.entries:\n if e > 1:\n  self.log.append(e)",
+    "a limit that moves": "while self.done < self.last:\n self.done += 1\n self.last -= 1",
+    "two steps": "while self.done < 2:\n self.done += 2\n self.output(self.done)",
 }
 REFUSED = {
     "overwrite": EACH + " if i < len(self.log):\n  self.log[i] = e\n else:\n  self.log.append(e)",
@@ -148,11 +150,10 @@ REFUSED = {
     "append but at the end": EACH + " if i != len(self.log):\n  self.log.append(e)",
     "append the next, if large": EACH + " if i == len(self.log) and e > 1:\n  self.log.append(e)",
     "append while short": "for e in r.entries:\n if len(self.log) < 2:\n  self.log.append(e)",
-    "a limit that moves": "while self.done < self.last:\n self.done += 1\n self.last -= 1",
     "a test that the body changes": "while self.done < 3 and self.last < 3:\n"
     " self.done += 1\n self.last += self.done",
     "every other key": DECIDED + "while 2 * self.done in self.best:\n self.done += 1",
-    "two steps": "while self.done < 2:\n self.done += 2\n self.output(self.done)",
+    "doubling": "while self.done < 2:\n self.done += self.done * self.done + 1",
     "another round's entry": "for k in range(r.start):\n"
     " self.best[k] = self.best.get(k - 1, 0) + 1",
 }
@@ -239,6 +240,14 @@ def test_another_loop_is_named_at_its_line(loop):
 
 
 @pytest.mark.critical
-@pytest.mark.parametrize("body", ["k += 2", "x = self.log[k + 1]\n k += 1"])
+@pytest.mark.parametrize("body", ["k += 2\n x = self.log[k]", "x = self.log[k + 1]\n k += 1"])
 def test_a_helper_that_does_more_than_scan_is_refused(body):
     assert not is_proved_free_of_errors(f"k = 0\nwhile k < len(self.log):\n {body}\nreturn k")
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize(
+    ("stride", "ends"), [("2", True), ("len(Id)", True), ("r.start - 1", False)]
+)
+def test_a_loop_with_a_stride_must_be_shown_to_end(stride, ends):
+    assert is_proved_free_of_errors(f"while self.done < 5:\n self.done += {stride}") == ends
