@@ -49,7 +49,7 @@ from .diagnostics.special_methods import check_protocol_class
 from .faults import make_network_fault_actions, make_restart_action
 from .functions import translate_action, translate_helper
 from .normal_form.normalise import is_stricter, normalise
-from .normal_form.refusals import Refusal, list_refusals
+from .normal_form.refusals import Refusals
 from .normal_form.variables import Function
 from .properties import translate_property, translate_refinement
 from .python_sorts import erase_python_sorts
@@ -223,7 +223,7 @@ def _translate_with_inference(
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
     normal_forms: dict[Any, Function] = {}
-    refusals: set[Refusal] = set()
+    refusals = Refusals()
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         found.normal_forms, found.fixes_order = normal_forms, fixes_order
@@ -245,17 +245,18 @@ def _translate_with_inference(
 
 
 def _normalise_failed(
-    found: AnnotationTranslator, errors: SpecError, known: set[Refusal], is_node: bool
+    found: AnnotationTranslator, errors: SpecError, known: Refusals, is_node: bool
 ) -> bool:
     """Add to the ``known`` refusals, and return whether there is a new normal form. Plain Python
     refuses ties by the text as it is written, so a form that would refuse others is of no use."""
-    new, is_changed = list_refusals(errors) - known, False
-    known |= new
+    is_changed = False
     for method in found.failed_methods:
         old, written = found.normal_forms.get(method), method_ast(method)
         lines = range(written.lineno, (written.end_lineno or 0) + 1)
-        if old is None or any(x.line in lines for _, x in new):
-            tree = normalise(method, known, is_node=is_node, is_final=_is_final(found, method))
+        if known.update(errors, method.__code__.co_filename, lines) or old is None:
+            tree = normalise(
+                method, known.active, is_node=is_node, is_final=_is_final(found, method)
+            )
             if old is None or ast.dump(tree) != ast.dump(old):
                 if found.fixes_order or describe_ties(tree) == describe_ties(written):
                     found.normal_forms[method], is_changed = tree, True

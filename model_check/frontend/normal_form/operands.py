@@ -9,7 +9,6 @@ from collections.abc import Callable
 from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.syntax_trees import locate, rewrite, template
 from ..specialisation import is_only_inspected
-from .tail_calls import is_boolean
 from .variables import Function
 
 __all__ = ["choose_operands", "list_unordered_tuples"]
@@ -45,28 +44,12 @@ def choose_operands(tree: Function, is_refused: IsRefused) -> None:
 
     def instead(x: ast.AST) -> ast.AST | None:
         is_meant = isinstance(x, ast.BoolOp) and (is_refused(x) or x in values)
-        if (
-            not is_meant
-            or _mixes_tests_and_values(x)
-            or any(is_draw(y) or isinstance(y, ast.NamedExpr) for y in ast.walk(x))
-        ):
+        if not is_meant or any(is_draw(y) or isinstance(y, ast.NamedExpr) for y in ast.walk(x)):
             return None
         assert isinstance(x, ast.BoolOp)
         return choose(x)
 
     tree.body = rewrite(tree.body, instead)
-
-
-def _mixes_tests_and_values(e: ast.AST) -> bool:
-    """The result may then be a bool or not, and the refusal has the better advice."""
-    match e:
-        case ast.BoolOp(ast.Or(), operands):
-            results = [x.values[-1] if isinstance(x, ast.BoolOp) else x for x in operands]
-        case ast.BoolOp(_, results):
-            pass
-        case _:
-            return False
-    return any(map(is_boolean, results))
 
 
 def list_unordered_tuples(tree: Function, is_refused: IsRefused) -> None:

@@ -55,11 +55,10 @@ def _split(s: ast.stmt, is_effect: IsEffect, versions: Versions) -> list[ast.stm
             if isinstance(op, ast.And):
                 return [ast.If(first, [ast.If(test, body, orelse)], copy.deepcopy(orelse))]
             return [ast.If(first, copy.deepcopy(body), [ast.If(test, body, orelse)])]
-        case ast.Expr(ast.BoolOp() as test):
-            *guards, last = test.values
-            test = ast.BoolOp(test.op, guards) if guards[1:] else guards[0]
+        case ast.Expr(ast.BoolOp(op, [*guards, last])):
+            test = ast.BoolOp(op, guards) if guards[1:] else guards[0]
             then: list[ast.stmt] = [ast.Expr(last)]
-            is_and = isinstance(s.value.op, ast.And)
+            is_and = isinstance(op, ast.And)
             return [ast.If(test, then, []) if is_and else ast.If(test, [ast.Pass()], then)]
         case (
             ast.Expr(ast.IfExp() as e)
@@ -83,12 +82,13 @@ def _hoist(
     s: ast.stmt, has_effect: Callable[..., bool], is_effect: IsEffect, versions: Versions
 ) -> list[ast.stmt] | None:
     """Move the first effect ahead of its statement, together with all that precedes it."""
-    earlier, node = list[ast.expr](), s
+    earlier: list[ast.expr] = []
+    node: ast.AST = s
     while operands := list_operands(node):
         if (i := next((i for i, x in enumerate(operands) if has_effect(x)), None)) is None:
             break
         earlier += operands[:i]
-        node = operands[i]  # type: ignore[assignment]  # from here on, it is an expression
+        node = operands[i]
     if not (is_effect(node) or isinstance(node, ast.BoolOp | ast.IfExp)):
         return None
     match s:

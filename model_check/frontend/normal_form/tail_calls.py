@@ -7,7 +7,7 @@ import ast
 from ....spec.lang.syntax_trees import locate
 from .variables import Function
 
-__all__ = ["is_boolean", "remove_tail_calls"]
+__all__ = ["remove_tail_calls"]
 
 
 def remove_tail_calls(tree: Function, *, is_method: bool) -> None:
@@ -49,7 +49,7 @@ def remove_tail_calls(tree: Function, *, is_method: bool) -> None:
                 case ast.If(test, body, orelse) if s is block[-1]:
                     return [*block[:i], locate(ast.If(test, end(body, s), end(orelse, s)), s)]
                 case ast.Expr(ast.Call() as call) if (
-                    not has_value and ast.unparse(block[i + 1 : i + 2] or ast.Return()) == "return"
+                    not has_value and all(isinstance(x, ast.Return) for x in block[i + 1 : i + 2])
                 ) and (again := repeat(call)):
                     return [*block[:i], *(locate(x, s) for x in again)]
                 case ast.Return(ast.Call() as call) if again := repeat(call):
@@ -71,7 +71,7 @@ def _as_branch(result: ast.expr) -> ast.If | None:
     match result:
         case ast.IfExp(test, a, b):
             pass
-        case ast.BoolOp(op, [*tests, last]) if all(map(is_boolean, tests)):
+        case ast.BoolOp(op, [*tests, last]) if all(map(_is_boolean, tests)):
             test = ast.BoolOp(op, tests) if tests[1:] else tests[0]
             is_or = isinstance(op, ast.Or)
             a, b = (ast.Constant(True), last) if is_or else (last, ast.Constant(False))
@@ -80,8 +80,8 @@ def _as_branch(result: ast.expr) -> ast.If | None:
     return ast.If(test, [ast.Return(a)], [ast.Return(b)])
 
 
-def is_boolean(e: ast.expr) -> bool:
+def _is_boolean(e: ast.expr) -> bool:
     """Return whether the text of an expression shows that it gives a bool."""
     if isinstance(e, ast.BoolOp):
-        return all(map(is_boolean, e.values))
+        return all(map(_is_boolean, e.values))
     return isinstance(e, ast.Compare) or isinstance(getattr(e, "op", None), ast.Not)

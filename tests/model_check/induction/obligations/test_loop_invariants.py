@@ -156,7 +156,7 @@ def test_all_refusals_come_at_once_but_none_for_a_loop_with_an_invariant():
     more = "        self.balance = round(amount)\n        while self.balance < 3:\n"
     last = "                self.balance += x\n"
     with pytest.raises(SpecError) as refusal:
-        list_open((last, f"{last}{more}            self.balance += 2\n"))
+        list_open((last, f"{last}{more}            self.balance *= 2\n"))
     said = str(refusal.value)
     assert ["BP304" in said, "while self.bal" in said, "while power" in said] == [True, True, False]
 
