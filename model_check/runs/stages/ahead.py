@@ -19,7 +19,10 @@ from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn, in_file
 from ..variant_checks.subject import Subject
 
 AHEAD = {LARGER: "larger_searches", CONTRACT: "contract", PROGRESS: "progress"}
-"""The longest comes first. The main process meanwhile has the recovery and the written models."""
+"""The main process meanwhile has the recovery, and the written models once the last two pass."""
+JOBS_FOR_ALL = 4
+"""With fewer processors, the larger searches follow the models of progress. They then run beside
+the written models, instead of delaying the stages for which those wait."""
 
 
 class _Pass(NamedTuple):
@@ -49,8 +52,10 @@ def start(subject: Subject, turn: Turn) -> Outcome:
         return None
 
     with suppress(BlockingIOError, MemoryError):  # no further process
-        submit = subject.workers.enter_context(forked_pool_calling(run, len(AHEAD)))
-        subject.ahead = {name: _awaiting(name, submit(name)) for name in AHEAD}
+        for names in ((PROGRESS, LARGER), (CONTRACT,)):
+            workers = len(names) if subject.jobs >= JOBS_FOR_ALL else 1
+            submit = subject.workers.enter_context(forked_pool_calling(run, workers))
+            subject.ahead |= {name: _awaiting(name, submit(name)) for name in names}
     return Passed()
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
 
@@ -159,6 +160,14 @@ class NodeGrowth:
         if (sampling := self.campaign.sampling).runs:
             runs = f"{pluralise(sampling.runs, 'sampled run')} on {sampling.describe_nodes()}"
             report_interim_answer(f"so far: no bug was found in {runs}; the check goes on")
+        if self._jobs > 1 and self.is_compiled:
+            self._translate_for_later_stages()
+
+    def _translate_for_later_stages(self) -> None:
+        """While other processes sample, this one is idle. Later ones inherit what it does now."""
+        with suppress(SpecError):  # the written models report it
+            for origin in self._origins:
+                read(origin.model.protocol, origin.model)
 
     def _refute(self, run: FailingRun) -> Refuted:
         code, what = ExitCode.SAFETY, f"{run.violated} violated"

@@ -202,9 +202,10 @@ class Subject(WrittenModels):
         is_whole = all(x.model in models for x in self._quick)
         return "" if is_whole else "only some of the file's models are named"
 
-    @property
+    @cached_property
     def jobs(self) -> int:
-        """The number of processes for the searches of a stage. A limit on memory covers one."""
+        """The number of processes for the searches of a stage, also of one that runs ``ahead``. A
+        limit on memory covers one."""
         is_alone = self.options.memory_bytes or is_one_of_several_jobs() or not can_fork()
         return 1 if is_alone else self.options.threads or count_processors()
 

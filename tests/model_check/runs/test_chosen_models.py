@@ -3,6 +3,7 @@
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.runs.stages import progress
 from ballotproof.model_check.runs.variant_checks import chosen_models
 
 COUNTING = """from ballotproof import Cluster, Const, Node, Sort, constraint, invariant
@@ -39,6 +40,16 @@ class NoOp(Raft):
         super().become_leader()
         self.append(None)
 """
+COUNTING_VARIANT = """from ballotproof import Durable
+from ballotproof.spec.nodes.raft import Id, Message, Raft
+
+class Counting(Raft):
+    received: Durable[int] = 0
+
+    def on_message(self, sender: Id, message: Message) -> None:
+        self.received += 1
+        super().on_message(sender, message)
+"""
 
 
 def check(tmp_path, name, text, *flags):
@@ -64,6 +75,14 @@ def test_without_a_bound_it_ends_without_a_verdict(tmp_path, monkeypatch):
     monkeypatch.setattr(chosen_models, "FURTHER_WORK", 100_000)
     code, out = check(tmp_path, "endless", COUNTING)
     assert (code, "no instance that `check` chose fits" in out) == (20, True), out
+
+
+def test_a_counter_does_not_keep_the_models_of_progress_from_ending(tmp_path, monkeypatch):
+    monkeypatch.setattr(chosen_models, "FIRST_WORK", 100_000)
+    monkeypatch.setattr(chosen_models, "FURTHER_WORK", 100_000)
+    monkeypatch.setattr(progress, "MOST_S", 0.3)
+    code, out = check(tmp_path, "counting", COUNTING_VARIANT, "--jobs", "1")
+    assert (code, "progress is unknown: stopped at the time limit" in out) == (20, True), out
 
 
 def test_a_smaller_instance_replaces_an_inherited_one_and_the_report_says_so(tmp_path, monkeypatch):
