@@ -1,0 +1,46 @@
+"""The guards of the trusted base: each `if` or `elif` statement of its source."""
+
+import ast
+import itertools
+import random
+from typing import NamedTuple
+
+from ..affected import ROOT
+
+SOURCE = ROOT / "model_check"
+AREAS = {
+    "front end": ("frontend",),
+    "first-order backend": ("backends/fol",),
+    "obligations": ("induction/obligations",),
+    "runner": ("runs/plans", "runs/stages"),
+}
+
+
+class Guard(NamedTuple):
+    """``name`` is FILE:LINE below `model_check`. If one of ``lines`` runs, the guard was true."""
+
+    name: str
+    condition: str
+    lines: tuple[str, ...]
+
+
+def list_guards(area):
+    for path in sorted(x for folder in AREAS[area] for x in (SOURCE / folder).rglob("*.py")):
+        file = path.relative_to(SOURCE).as_posix()
+        nodes = (x for x in ast.walk(ast.parse(path.read_bytes())) if isinstance(x, ast.If))
+        for node in sorted(nodes, key=lambda x: x.lineno):
+            if (condition := ast.unparse(node.test)) != "TYPE_CHECKING":
+                lines = range(node.body[0].lineno, node.body[-1].end_lineno + 1)
+                yield Guard(f"{file}:{node.lineno}", condition, tuple(f"{file}:{x}" for x in lines))
+
+
+def list_all_guards():
+    return [x for area in AREAS for x in list_guards(area)]
+
+
+def draw_guards(seed):
+    """Return all guards in a random order, in which the areas take turns."""
+    rng, areas = random.Random(seed), [list(list_guards(x)) for x in AREAS]
+    for guards in areas:
+        rng.shuffle(guards)
+    return [x for turn in itertools.zip_longest(*areas) for x in turn if x]

@@ -1,0 +1,282 @@
+"""What the stages of `check` and `sweep` make of each answer of a search."""
+
+from concurrent.futures import Future
+from contextlib import nullcontext
+from dataclasses import dataclass, replace
+from typing import Any
+from unittest.mock import Mock
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import ExitCode, Holds, Unknown, Violated
+from ballotproof.model_check.checking import clause_plan
+from ballotproof.model_check.checking.recovery_on_tables import NoStall
+from ballotproof.model_check.explore.search import StopReason
+from ballotproof.model_check.runs.plans.check import CONTRACT, LARGER, RECOVERY
+from ballotproof.model_check.runs.plans.stage import CannotRun, NotApplicable, Open, Passed, Refuted
+from ballotproof.model_check.runs.stages import (
+    ahead,
+    contract,
+    larger_searches,
+    portfolio,
+    progress,
+    recovery,
+)
+from ballotproof.model_check.runs.variant_checks import node_growth
+from ballotproof.spec.lang.recovery_goal import RecoveryGoal
+from ballotproof.spec.nodes import raft
+from ballotproof.spec.paxos import single_decree
+
+from .scripted import REFUTED, new_turn, stub
+
+pytestmark = pytest.mark.critical
+
+FAILURE = Mock(code=ExitCode.SAFETY)
+
+
+@dataclass
+class Found:
+    model: Any
+    module: str = ""
+    source: str = ""
+
+
+def new_subject(script=None):
+    """Return node code with one model, for which every stage applies."""
+    found = [Found(Mock(properties=None))]
+    subject = Mock(models=found, modules=[], failed=[], jobs=1, contract=None, verdicts=[])
+    for name in ("why_not_grown", "why_not_enlarged", "options.selected_properties"):
+        subject.configure_mock(**{name: ""})
+    for name in ("is_left_to_first", "has_smaller_model", "keeps_nodes", "is_compiled"):
+        setattr(subject, name, False)
+    answers = {"take_pass.return_value": None, "list_expected_to_hold.return_value": found}
+    answers["growth.search_completely.return_value"] = None
+    subject.configure_mock(**answers | (script or {}))
+    return subject
+
+
+@pytest.mark.parametrize(
+    ("script", "declared", "changed", "kind"),
+    [
+        ({}, None, FAILURE, Passed),
+        ({}, FAILURE, None, Refuted),
+        ({"growth.search_completely.return_value": FAILURE}, None, None, Refuted),
+        ({"growth.has_sampled": False}, None, FAILURE, Refuted),
+        ({"has_smaller_model": True}, FAILURE, FAILURE, NotApplicable),
+        ({"take_pass.return_value": Passed()}, FAILURE, FAILURE, Passed),
+    ],
+)
+def test_a_failure_in_a_larger_instance_is_reported(script, declared, changed, kind, monkeypatch):
+    answers = {"search_declared.return_value": declared, "search_for_change.return_value": changed}
+    stub(monkeypatch, larger_searches, LargerInstances=Mock(**answers))
+    (turn := new_turn()).covered.append("an instance")
+    assert type(larger_searches.run(new_subject(script), turn)) is kind
+
+
+def test_only_a_pass_is_taken_from_another_process(monkeypatch):
+    def run_stage(module):
+        def run(_, turn):
+            turn.covered.append(module)
+            return Passed() if module == "contract" else Open("undecided")
+
+        return run
+
+    def in_this_process(run, _):
+        def submit(name):
+            (future := Future()).set_result(run(name))
+            return future
+
+        return nullcontext(submit)
+
+    monkeypatch.setattr(ahead, "in_file", run_stage)
+    monkeypatch.setattr(ahead, "forked_pool_calling", in_this_process)
+    script = {"jobs": 2, "is_compiled": True, "workers.enter_context": lambda x: x.__enter__()}
+    ahead.start(subject := new_subject(script), turn := new_turn())
+    assert (subject.ahead[CONTRACT](turn), subject.ahead[LARGER](turn)) == (Passed(), None)
+    assert turn.covered == ["contract"]
+
+
+@pytest.mark.parametrize(
+    ("script", "sampled", "outcome"),
+    [
+        ({}, Passed(), Passed()),
+        ({}, REFUTED, REFUTED),
+        ({}, Open("too slow"), Open("too slow")),
+        ({"why_not_grown": "--no-grow is given"}, REFUTED, NotApplicable("--no-grow is given")),
+        (
+            {"list_expected_to_hold.return_value": []},
+            REFUTED,
+            NotApplicable("each model selects its properties, or is expected to fail"),
+        ),
+    ],
+)
+def test_the_contract_passes_only_if_its_sampling_does(script, sampled, outcome, monkeypatch):
+    plan = Mock(evident=(), monitored=("order",), left_out={})
+    stub(monkeypatch, clause_plan, plan_clauses=plan, monitor_model=None)
+    stub(monkeypatch, contract, effort_from_options=1)
+    stub(monkeypatch, node_growth, NodeGrowth=Mock(**{"sample.return_value": sampled}))
+    monkeypatch.setattr(contract, "replace", Mock())
+    assert contract.run(new_subject({"contract": Mock()} | script), turn := new_turn()) == outcome
+    assert turn.covered == ["contract: no sampled run breaks order"] * (outcome == Passed())
+    assert turn.refuted == (REFUTED if outcome == REFUTED else None)
+
+
+@pytest.mark.parametrize(
+    ("names", "verified", "said"),
+    [
+        ([], ["small"], "no guarantee is among the selected properties"),
+        (["safe"], [], "no search of the guarantees has finished"),
+        (["safe"], ["small"], "the guarantees still hold in 1 instance: safe"),
+    ],
+)
+def test_guarantees_hold_only_where_they_were_searched(names, verified, said, monkeypatch):
+    swept = Mock(failure=None, **{"verified_models.return_value": verified})
+    stub(monkeypatch, portfolio, guarantee_names=names, build_portfolio=swept)
+    stub(monkeypatch, portfolio, replace=None, _search=None)
+    assert said in str(portfolio._search_guarantees(Mock(), new_turn(), Mock()))
+
+
+# --------------------------------------------------------------------------------------- progress
+@pytest.mark.parametrize(
+    ("script", "liveness", "reason"),
+    [
+        ({}, [], ""),
+        ({"keeps_nodes": True, "models": [Found(Mock())]}, [], "the call selects properties"),
+        ({"modules": [Mock(PROGRESS=False)]}, [], "the file has `PROGRESS = False`"),
+        ({"contract": Mock(promises=lambda _: False)}, [], "the contract drops progress"),
+        ({}, ["ends"], "the models have liveness properties of their own"),
+        ({"list_expected_to_hold.return_value": []}, [], "a model is expected to fail"),
+    ],
+)
+def test_progress_is_left_out_only_for_a_reason(script, liveness, reason, monkeypatch):
+    stub(monkeypatch, progress, liveness_property_names=liveness)
+    assert progress.why_not_tested(new_subject(script)) == reason
+
+
+@pytest.mark.parametrize(
+    ("replies", "has_history", "goal"),
+    [(True, False, "reply"), (False, True, "reply"), (False, False, "output")],
+)
+def test_calls_must_be_answered_where_there_are_any(replies, has_history, goal, monkeypatch):
+    stub(monkeypatch, progress, list_tested=[Found(Mock(protocol=Found))])
+    stub(monkeypatch, progress, description_of=Mock(has_history=has_history))
+    subject = new_subject({"contract": Mock(every_node_replies=replies)})
+    assert progress.choose_recovery(subject) == (RecoveryGoal(goal), None)
+
+
+def test_a_goal_that_does_not_fit_the_variant_is_not_tested_in_silence(monkeypatch):
+    stub(monkeypatch, recovery, why_not_tested="", choose_recovery=(None, int), adds_history=True)
+    assert isinstance(recovery.run(new_subject(), new_turn()), CannotRun)
+    stub(monkeypatch, progress, liveness_property_names=[], _pair_with_known=[True])
+    stub(monkeypatch, progress, description_of=Mock(faulty_role=True))
+    assert progress.run(new_subject(), new_turn()).reason == progress.ROLLS_BACK
+
+
+def test_a_specification_has_neither_requests_nor_a_history():
+    cls = single_decree.SingleDecree
+    assert progress._find_added_request(Mock(), cls) is None
+    assert not progress.adds_history(cls, cls)
+
+
+def test_quorums_for_another_number_of_nodes_get_no_model_of_progress():
+    base = single_decree.SingleDecree
+    known = next(x for x in single_decree.MODELS if x.protocol is base)
+    nodes, count = next(iter(known.sizes.items()))
+    own = Mock(protocol=base, sizes={nodes: count + 1}, quorums={"Quorum": [[0]]})
+    assert progress._adapt(known, own, base) is None
+
+
+def test_a_variant_is_warned_if_no_model_of_progress_fits_it(monkeypatch):
+    stub(monkeypatch, progress, _adapt=None, liveness_property_names=[])
+    subject = new_subject({"list_expected_to_hold.return_value": [Found(raft.MODELS[0])]})
+    assert isinstance(progress.ProgressCheck(subject, turn := new_turn()).run(), Open)
+    assert "progress was not checked with" in turn.warnings[0].message
+
+
+class Goals:
+    """The class that a model of progress adds."""
+
+
+class Mixed(Goals):
+    pass
+
+
+WEAKER_GOALS = {"all_learn": ("one_learns", "the model is too small")}
+
+
+@dataclass
+class Evidence:
+    remarks: Any = None
+    notes: Any = ()
+
+
+HOLDS = Mock(Holds)
+STALL = Mock(Violated, property="decides", evidence=Evidence(Evidence()))
+SMALL = Mock(Violated, property="all_learn", evidence=Evidence(Evidence()))
+LARGE, SLOW = (Mock(Unknown, why=x) for x in (StopReason.STATES, StopReason.TIME))
+
+
+@pytest.fixture
+def check_progress(monkeypatch):
+    """The searches of one model of progress give these ``verdicts`` in turn."""
+
+    def run(verdicts, script=None, earlier=None, **answers):
+        model = replace(raft.MODELS[0], name="progress: m")
+        defaults = {"progress_models_of": [replace(model, protocol=Mixed)], "headline": "unknown"}
+        defaults |= {"_pair_with_known": [], "liveness_property_names": [], "_base_of": None}
+        defaults |= {"_find_clash": None, "_find_added_request": None, "adds_history": False}
+        defaults |= {"ModelResult": Mock(code=ExitCode.LIVENESS), "outcome_of": None}
+        defaults |= {"roles_of": [None], "node_types": Mock(id=next(iter(model.sizes)))}
+        defaults |= {"_keep_all_up": [], "note_search_cut_short": None}
+        stub(monkeypatch, progress, **defaults | answers)
+        monkeypatch.setattr(progress, "check", Mock(side_effect=verdicts))
+        monkeypatch.setattr(progress, "raise_if_interrupted", lambda x: x)
+        outcome = progress.ProgressCheck(new_subject(script), turn := new_turn(earlier)).run()
+        return type(outcome), "; ".join([*turn.covered, *(x.message for x in turn.warnings)])
+
+    return run
+
+
+ON_TABLES = {"script": {"is_compiled": True}}
+SAMPLED = {"earlier": {RECOVERY: Passed()}}
+HELD = Passed, "progress holds once faults end: m"
+PROGRESS_CASES = {
+    "holds": ([HOLDS], {}, HELD),
+    "a stall": ([STALL], {}, (Refuted, "")),
+    "too large": ([LARGE], {}, (Open, "progress is unknown (m)")),
+    "too large, but sampled": ([LARGE], SAMPLED, (Open, "")),
+    "too slow": ([SLOW], SAMPLED, (Open, "progress is unknown (m)")),
+    "a name is taken": ([HOLDS], {"_find_clash": "x"}, (Open, "it needs the name x")),
+    "the same on tables": (
+        [],
+        ON_TABLES | {"_find_clash": "x", "look_for_stall_on_tables": NoStall()},
+        (Open, "it needs the name x"),
+    ),
+    "a new request": ([STALL, HOLDS], {"_find_added_request": "Add"}, (Open, "a request Add")),
+    "a stall with all up": ([STALL, STALL], {"_find_added_request": "Add"}, (Refuted, "")),
+    "a weaker goal holds": ([SMALL, HOLDS], {}, (Open, "the model is too small (m)")),
+    "a weaker goal fails": ([SMALL, STALL], {}, (Refuted, "")),
+    "few calls": ([STALL], {"adds_history": True}, (Open, "`max_calls` limits the requests")),
+    "holds on tables": ([], ON_TABLES | {"look_for_stall_on_tables": NoStall()}, HELD),
+    "a stall on tables": ([STALL], ON_TABLES | {"look_for_stall_on_tables": None}, (Refuted, "")),
+    "stopped on tables": (
+        [],
+        ON_TABLES | {"look_for_stall_on_tables": NoStall(stopped=StopReason.STATES)},
+        (Open, "progress is unknown: stopped"),
+    ),
+}
+
+
+@pytest.mark.parametrize("case", PROGRESS_CASES)
+def test_progress_passes_only_if_each_model_holds(case, check_progress):
+    verdicts, answers, (kind, words) = PROGRESS_CASES[case]
+    outcome, said = check_progress(verdicts, **answers)
+    assert outcome is kind
+    assert words in said if words else not said
+    assert progress.note_search_cut_short.called == (case == "too slow")
+
+
+def test_a_call_with_its_own_nodes_gets_no_larger_model_of_progress(check_progress):
+    own = Found(Mock(sizes=dict.fromkeys(raft.MODELS[0].sizes, 1)))
+    script = {"keeps_nodes": True, "list_expected_to_hold.return_value": [own]}
+    assert check_progress([STALL], script) == (Passed, "")
