@@ -16,9 +16,11 @@ import os
 import re
 from pathlib import Path
 from textwrap import indent
+from unittest.mock import Mock
 
 import pytest
 
+from ballotproof.model_check.frontend.constructs import call_statements
 from ballotproof.model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang.errors import SpecError
@@ -145,6 +147,11 @@ def test_a_text_has_its_outcome(case):
         FILE.write_text(text, "utf-8")
     else:
         assert outcome == CASES[case]
+
+
+def test_an_assertion_is_refused_if_python_would_skip_it(monkeypatch):
+    monkeypatch.setattr(call_statements, "sys", Mock(flags=Mock(optimize=1)))
+    assert "run Python without -O" in outcome_of("assert self.n > 0")
 
 
 @pytest.mark.xfail(reason="the inherited field is looked up in the subclass", strict=False)
