@@ -11,7 +11,7 @@ from .operand_programs import FAMILIES, STRIDE, check_programs, family_size, pro
 ENGINES = ["interpreter", "inlined", "native", "step", "circuit"]
 SAMPLE = 200
 COUNTS = {
-    "unary": (71, 52),
+    "unary": (70, 53),
     "binary": (48, 9),
     "left raises": (56, 7),
     "right raises": (55, 8),
