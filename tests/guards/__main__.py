@@ -6,8 +6,8 @@
     python -m tests.guards try FILE:LINE ...              try these guards
 
 `record` needs Python 3.12 or later, and resumes. Delete `build/guards` after a change of the
-source. A mutant gets only the quickest tests that enter its guard, so others may catch a survivor.
-Read each survivor: a shortcut that only saves time needs no test.
+source. A mutant gets only some seconds of the tests that enter its guard, so others may catch a
+survivor. Read each survivor: a shortcut that only saves time needs no test.
 """
 
 import json
@@ -30,7 +30,7 @@ ROUNDS_S = (1, 8)
 """The recorded seconds of the cases in each run of pytest. Most mutants fail in the first."""
 FILE_S = 0.2
 """About the time to collect a file."""
-HANGS_AFTER_S = 180
+HANGS_AFTER_S = 90
 
 
 def run_pytest(arguments, folder, variables, **options):
@@ -54,19 +54,26 @@ def record(arguments):
 
 
 def choose_rounds(guard, cases):
-    """Yield the ids for each round. The first case of a test tells more than another's tenth."""
-    ranks, seen = {}, Counter()
-    for case in sorted((x for x in cases if guard.name in x.guards), key=lambda x: x.seconds):
-        seen[function_of(case.nodeid)] += 1
-        ranks[case.nodeid, case.seconds] = (case.seconds + 0.02) * seen[function_of(case.nodeid)]
-    waiting = sorted(ranks, key=ranks.get, reverse=True)
-    for limit_s in ROUNDS_S:
+    """Yield the ids of the quickest cases, and then of those that go deepest into the guard's file.
+    In both, the first case of a test tells more than another's tenth."""
+    file = guard.name.partition(":")[0]
+    waiting = [x for x in cases if guard.name in x.guards]
+
+    def count_neighbours(case):
+        return sum(x.startswith(f"{file}:") for x in case.guards)
+
+    keys = (lambda x: x.seconds + 0.02), (lambda x: (x.seconds + 1) / count_neighbours(x) ** 2)
+    for key, limit_s in zip(keys, ROUNDS_S, strict=True):
+        ranks, seen = {}, Counter()
+        for case in sorted(waiting, key=key):
+            seen[function_of(case.nodeid)] += 1
+            ranks[case.nodeid] = key(case) * seen[function_of(case.nodeid)] ** 0.5
+        waiting.sort(key=lambda x, ranks=ranks: -ranks[x.nodeid])
         chosen, files, spent_s = [], set(), 0
         while waiting and spent_s + FILE_S * len(files) < limit_s:
-            nodeid, seconds = waiting.pop()
-            chosen.append(nodeid)
-            files.add(nodeid.partition("::")[0])
-            spent_s += seconds
+            chosen.append((case := waiting.pop()).nodeid)
+            files.add(case.nodeid.partition("::")[0])
+            spent_s += case.seconds
         if chosen:
             yield chosen
 

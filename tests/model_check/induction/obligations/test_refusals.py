@@ -18,6 +18,7 @@ from tests.agree.two_engines import loaded
 
 from ...frontend.idioms import Idiom
 from ..ranked import load_proof
+from .test_loop_invariants import POWER, list_open
 from .test_loop_invariants import TEXT as WITH_LOOP_INVARIANTS
 
 pytestmark = pytest.mark.critical
@@ -94,6 +95,18 @@ def test_a_loop_invariant_is_no_part_of_a_proof_of_liveness():
         proof = Proof(name="p", protocol=cls, of=cls.__base__, rankings=[ranking])
         with pytest.raises(SpecError, match="is a loop invariant in a proof of liveness"):
             generate_obligations(proof)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        (POWER, "if power:\n            return True", "may end without returning"),
+        ("power: int, rounds", "power, rounds", "power has no type"),
+    ],
+)
+def test_a_loop_invariant_has_types_and_a_value(old, new, said):
+    with pytest.raises(SpecError, match=said):
+        list_open((old, new))
 
 
 @pytest.mark.parametrize("intersect", [True, False])

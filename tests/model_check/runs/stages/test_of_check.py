@@ -91,7 +91,7 @@ def test_only_a_pass_is_taken_from_another_process(monkeypatch):
     monkeypatch.setattr(ahead, "in_file", run_stage)
     monkeypatch.setattr(ahead, "forked_pool_calling", in_this_process)
     script = {"jobs": 2, "is_compiled": True, "workers.enter_context": lambda x: x.__enter__()}
-    ahead.start(subject := new_subject(script), turn := new_turn())
+    ahead.start(subject := new_subject(script | {"ahead": {}}), turn := new_turn())
     assert (subject.ahead[CONTRACT](turn), subject.ahead[LARGER](turn)) == (Passed(), None)
     assert turn.covered == ["contract"]
 
@@ -162,6 +162,15 @@ def test_calls_must_be_answered_where_there_are_any(replies, has_history, goal, 
     stub(monkeypatch, progress, description_of=Mock(has_history=has_history))
     subject = new_subject({"contract": Mock(every_node_replies=replies)})
     assert progress.choose_recovery(subject) == (RecoveryGoal(goal), None)
+
+
+@pytest.mark.parametrize(
+    ("setting", "chosen"), [("apply", (RecoveryGoal("apply"), None)), (1, None)]
+)
+def test_without_a_contract_only_the_file_can_name_a_goal(setting, chosen, monkeypatch):
+    stub(monkeypatch, progress, list_tested=[Found(Mock(protocol=Found))])
+    stub(monkeypatch, progress, description_of=Mock(has_history=False))
+    assert progress.choose_recovery(new_subject({"modules": [Mock(PROGRESS=setting)]})) == chosen
 
 
 def test_a_goal_that_does_not_fit_the_variant_is_not_tested_in_silence(monkeypatch):

@@ -1,0 +1,27 @@
+"""A hypothesis about a named formula is used only where that name occurs."""
+
+import pytest
+
+from ballotproof.model_check.backends.fol import terms as t
+from ballotproof.model_check.backends.fol.named_formulas import NamedFormulas
+
+VALUE, QUORUM, NODE = (t.variable(x.lower(), x) for x in ("Value", "Quorum", "Node"))
+
+
+def holds(name, *arguments):
+    return t.apply_function(t.Function(name, tuple(x.sort for x in arguments), t.BOOL), arguments)
+
+
+CHOSEN = t.exists(
+    (QUORUM,), t.TRUE, t.forall((NODE,), holds("in", NODE, QUORUM), holds("voted", NODE, VALUE))
+)
+
+
+@pytest.mark.parametrize("is_premise", [True, False])
+def test_a_name_is_kept_only_as_a_premise(is_premise):
+    names = NamedFormulas({}, str)
+    name, other = names.name_formula(CHOSEN), holds("proposed", VALUE)
+    lemma = t.forall((VALUE,), *((name, other) if is_premise else (other, name)))
+    prepared = names.unfold_hypothesis_and_add_triggers(lemma)
+    assert (name.function in t.function_symbols_in(prepared)) == is_premise
+    assert bool(prepared.patterns) == is_premise
