@@ -111,6 +111,12 @@ def test_a_search_has_its_outcome(case, infer):
     assert infer(script, new_search(answers))[0] == outcome
 
 
+def test_a_verdict_about_the_generalised_protocol_needs_no_exact_search(infer):
+    search = new_search({"vocabulary.protocol.is_exact": False})
+    assert infer({PROVE: [PROVED]}, search)[0] == Concluded(PROVED)
+    assert Inference.start_search.call_count == 1
+
+
 def test_a_failed_search_shows_its_obstacle_and_samples_larger_instances(infer):
     search = new_search({RUNS: [False], "obstacle": Mock()})
     _, subject = infer({}, search)
