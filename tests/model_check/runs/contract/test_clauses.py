@@ -8,7 +8,11 @@ from ballotproof import Proof, check
 from ballotproof.impl.refine.recovery.costs import measure_costs
 from ballotproof.impl.refine.recovery.stability import describe_needless_elections
 from ballotproof.impl.refine.recovery.variants import find_stall, instance_for_recovery
-from ballotproof.model_check.checking.clause_plan import monitor_model, plan_clauses
+from ballotproof.model_check.checking.clause_plan import (
+    SHARE_OF_EFFORT,
+    monitor_model,
+    plan_clauses,
+)
 from ballotproof.model_check.discovery.discover import own_or_inherited_models
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.rounds.campaign import search_by_rounds
@@ -47,7 +51,8 @@ def is_order_proved(model):
 
 
 def sample_order(model):
-    return search_by_rounds(monitor_model(model, ORDER), is_translated=True, effort=0.1).failure
+    monitored = monitor_model(model, ORDER)
+    return search_by_rounds(monitored, is_translated=True, effort=SHARE_OF_EFFORT).failure
 
 
 @pytest.mark.critical
