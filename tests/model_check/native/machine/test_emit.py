@@ -177,7 +177,7 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
     monkeypatch.setattr(runtime, "PATIENCE_S", 3.2 / len(text))
     monkeypatch.setattr(runtime.time, "thread_time", iter(range(999)).__next__)
     monkeypatch.setattr(runtime, "FOR_BEST", 8)
-    for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
+    for ahead, calls in ((0, [7, 48, 5, 0]), (10, [1, 5, 54, 0])):
         code = CompiledProgram(text, cache=False)
         code.set_remaining_work_estimate(ahead)
         seen = [(code.function("run")(0), code.tier) for _ in range(60)]
