@@ -255,7 +255,10 @@ def _split(
     if found is None or (test := to_expression(found[1], hit)) is None:
         return None
     each = (n.Generator(s.name, s.sort, s.domain, test),)
-    some, first = n.Var(f"some hit of {s.name}", BOOL), n.Var(f"first hit of {s.name}", s.sort)
+    tag = s.name
+    while f"$first hit of {tag}" in reads((s,)):  # the loop is a part of an earlier split
+        tag += "'"
+    some, first = n.Var(f"some hit of {tag}", BOOL), n.Var(f"first hit of {tag}", s.sort)
     end = s.domain.high if isinstance(s.domain, n.Range) else n.LeastElement(s.sort)  # type: ignore[arg-type]  # an order
     quiet = replace(s, body=_replace_blocks(s.body, is_special, ()))
     rest = () if later is None else (_only_if(replace(s, body=later), n.Lt(first, x)),)

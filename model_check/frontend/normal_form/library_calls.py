@@ -59,13 +59,6 @@ def _is_attribute_name(text: str) -> bool:
     return text.isidentifier() and not keyword.iskeyword(text)
 
 
-def _are_collections(a: ast.expr, b: ast.expr) -> bool:
-    """Return whether ``a or b`` evidently chooses a list, and may evaluate ``a`` twice."""
-    is_plain = not any(is_draw(x) or isinstance(x, ast.NamedExpr) for x in ast.walk(a))
-    is_list = isinstance(b, ast.List | ast.ListComp) or isinstance(a, ast.ListComp)
-    return is_plain and is_list and isinstance(a, ast.Name | ast.Attribute | ast.ListComp)
-
-
 def _sort_by_assignment(s: ast.Expr) -> ast.stmt | None:
     """Rewrite ``self.xs.sort(key=...)``, if the key cannot see the list while it is sorted."""
     match s.value:
@@ -84,7 +77,6 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
     operands = set[ast.AST]()  # there, the keys of a dict are a set
     copied = {x.iter for x in ast.walk(tree) if isinstance(x, ast.For)}
     domains = copied | {x.iter for x in ast.walk(tree) if isinstance(x, ast.comprehension)}
-    values = {x.value for x in ast.walk(tree) if isinstance(x, ast.Assign)} | copied
 
     def is_call(node: ast.Call, module: str, name: str) -> bool:
         function = getattr(sys.modules.get(module), name, None)
@@ -182,8 +174,6 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 return expand("{**a} | b", node, rewrite([a, b], instead))
             case ast.BinOp(ast.Constant(2), ast.Pow(), a):
                 return expand("1 << a", node, [rewrite(a, instead)])
-            case ast.BoolOp(ast.Or(), [a, b]) if node in values and _are_collections(a, b):
-                return expand("a if a else b", node, rewrite([a, b], instead))
             case ast.Call(ast.Attribute(_, "keys"), [], []) if node in operands:
                 return expand("set(a)", node, [node])
             case ast.Call(f, [a, ast.Starred(b)], []) if resolve_expression(method, f) in (
