@@ -12,12 +12,12 @@ ENGINES = ["interpreter", "inlined", "native", "step", "circuit"]
 SAMPLE = 200
 COUNTS = {
     "unary": (70, 53),
-    "binary": (48, 9),
-    "left raises": (56, 7),
-    "right raises": (55, 8),
-    "left optional": (54, 10),
-    "right optional": (52, 10),
-    "ternary": (63, 10),
+    "binary": (47, 10),
+    "left raises": (55, 8),
+    "right raises": (54, 9),
+    "left optional": (51, 13),
+    "right optional": (48, 14),
+    "ternary": (60, 13),
 }
 """How many of each family's sample are refused, and how many accepted. The rest always raise."""
 
