@@ -100,7 +100,7 @@ def time_first_answer(python: str, file: str) -> float:
     took = check(python, Path(file), until="so far: ")
     if "so far: " not in took.output:
         raise Failed(f"{file} gets no first answer:\n{took.output[-2000:]}")
-    return took.cpu_s
+    return took.wall_s  # on one core; a killed command does not report the time of its children
 
 
 def time_failure(python: str, file: str) -> float | None:
