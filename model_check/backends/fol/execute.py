@@ -25,7 +25,7 @@ from .invariant_rule import LOOP_STATE, EncodedLoop, Point, cut_loop
 from .lists import match_list_of_order, match_sorted
 from .loop_rewriting import rewrite_loop
 from .loop_updates import LoopUpdates
-from .loop_variables import Block
+from .loop_variables import Block, list_targets, reads
 from .loops import NODE_LOOPS, REFUSAL, encode_loop
 from .merge_loops import key_of_round
 from .random_choices import is_ascending
@@ -334,7 +334,7 @@ class _SymbolicExecutor:
         guard = t.conjunction(run.guard)
         self.open_loops.append(EncodedLoop(cut, guard, Point(t.conjunction((guard, path)), env)))
         try:
-            after = self.execute_rewritten(cut.block, replace(run, env=env, loops=()), path)
+            after = self.execute_rewritten(s, cut.block, replace(run, env=env, loops=()), path)
         finally:
             loop = self.open_loops.pop()
         loop.inner = after.loops
@@ -353,7 +353,7 @@ class _SymbolicExecutor:
             try:
                 if block is None:
                     return self.execute_iterations(s, run, path)
-                return self.execute_rewritten(block, run, path)
+                return self.execute_rewritten(s, block, run, path)
             except Unsupported as refusal:
                 refusals.append(refusal)
                 return None
@@ -401,13 +401,27 @@ class _SymbolicExecutor:
         if block is not None and is_last_resort and self.ev.is_node_code:
             yield block, True
 
-    def execute_rewritten(self, block: Block, run: _ExecutionState, path: Term) -> _ExecutionState:
-        """Execute a block, and forget the fields and locals that it has introduced."""
+    def execute_rewritten(
+        self, s: n.Loop, block: Block, run: _ExecutionState, path: Term
+    ) -> _ExecutionState:
+        """Execute a form of a loop, and forget the fields and locals that it has introduced. The
+        form of an enclosing loop may have chosen the same names. Those keep their values, and a
+        form is refused if it assigns one that the loop reads."""
+        introduced = list_targets(block) - list_targets((s,))
+        outer = {*run.env.fields, *(f"${x}" for x in run.env.names)}
+        if introduced & outer & reads((s,)):
+            self.ev.raise_unsupported(s, REFUSAL)
         after = run
         for x in block:
             after = self.execute_statement(x, after, path)
-        fields = {f: after.env.fields[f] for f in run.env.fields}
-        names = {x: v for x, v in after.env.names.items() if x in run.env.names}
+        fields = {
+            f: old if f in introduced else after.env.fields[f] for f, old in run.env.fields.items()
+        }
+        names = {
+            x: run.env.names[x] if f"${x}" in introduced else value
+            for x, value in after.env.names.items()
+            if x in run.env.names
+        }
         return replace(after, env=replace(after.env, names=names, fields=fields))
 
     def execute_iterations(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
