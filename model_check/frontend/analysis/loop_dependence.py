@@ -7,6 +7,7 @@ body is accepted if its iterations write different entries of a map, write the s
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
 
 from ...ir import nodes as n
@@ -36,7 +37,7 @@ def find_order_dependence(
     ``kept`` are the locals that existed before the loop.
     """
     carried = {x.name for x in statements_in(body) if isinstance(x, n.Let)} & kept
-    body = _rewrite_locals_as_fields(body, carried)
+    body = _rewrite_locals_as_fields(_propagate_copies(name, body, kept), carried)
     assigns: dict[str, list[n.Assign]] = {}
     for node in statements_in(body):
         match node:
@@ -62,6 +63,27 @@ def find_order_dependence(
             if calls or (reads and not _reads_only_own_entry(field, writes, body, form)):
                 return local or f"an iteration reads self.{field}, which other iterations change"
     return None
+
+
+def _propagate_copies(name: str, body: tuple[n.Stmt, ...], kept: set[str]) -> tuple[n.Stmt, ...]:
+    """Read the loop variable in place of its copies, such as the parameter of an inlined helper."""
+    binders = [x for x in statements_in(body) if isinstance(x, n.Let | n.Loop)]
+    times, copies = Counter(x.name for x in binders), {name}
+    if times[name]:
+        return body
+    for x in binders:
+        if isinstance(x, n.Let) and isinstance(x.value, n.Var) and x.value.name in copies:
+            if times[x.name] == 1 and x.name not in kept:
+                copies.add(x.name)
+
+    def rewrite(e: n.Expr) -> n.Expr:
+        if isinstance(e, n.Var) and e.name in copies:
+            return n.Var(name, e.sort, span=e.span)
+        return map_children(rewrite, e)
+
+    if len(copies) == 1:
+        return body
+    return tuple(map_statement_expressions(rewrite, s) for s in body)
 
 
 def _rewrite_locals_as_fields(body: tuple[n.Stmt, ...], names: set[str]) -> tuple[n.Stmt, ...]:

@@ -60,6 +60,7 @@ def normalise(
     remove_else_of_while(tree, versions)
     split_into_webs(tree, versions, fixed)
     inline_lazy_values(tree)
+    flatten_comprehensions(tree)  # a generator may now be the source of another
     if has_usual_builtins(method):
         fold_grouping(tree, method, versions)
     if fold_list_building(tree, method):
