@@ -43,7 +43,7 @@ EXPECTED = {
     "member_by_spelling": "Violated",
     "named_field": "BP402",
     "none_in_element": "Violated",
-    "or_of_sets": "BP338",
+    "or_of_sets": "Violated",
     "other_text": "BP141",
     "own_range": "BP105",
     "own_setattr": "BP134",
