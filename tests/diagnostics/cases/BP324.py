@@ -21,6 +21,7 @@ class Election(Protocol):
     def elect(self, s: Server) -> None:
         rivals = (r for r in Server if self.votes[r] > 0)
         require(all(r == s for r in rivals))
+        require(any(r == s for r in rivals))
         self.leader = s
 
 
