@@ -21,6 +21,7 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError
 from ..ir import nodes as n
+from ..ir.random_options import list_numbered_sorts
 from ..ir.sorts import (
     BagSort,
     ElementSort,
@@ -78,7 +79,10 @@ class SymmetryGroup:
         self._cells = cells
         refined = [spec, *(r.abstract for r in spec.refinements)]
         sorts = dict.fromkeys(s for one in refined for s in one.sorts)
-        self._free = [s for s in sorts if isinstance(s, ElementSort) and not s.ordered]
+        numbered = list_numbered_sorts(spec)
+        self._free = [
+            s for s in sorts if isinstance(s, ElementSort) and not s.ordered and s not in numbered
+        ]
         self._subsets = [s for s in sorts if isinstance(s, SubsetSort)]
         self._constants = dict.fromkeys(c for one in refined for c in one.constants)
 

@@ -30,7 +30,14 @@ from .errors import SpecError
 from .leniency import is_strict
 from .logging_calls import LEVELS, silence_in_model
 from .mistakes import NegativeBound
-from .nodes.draws import count_options, draws_in, is_draw, prepare_draw
+from .nodes.draws import (
+    count_options,
+    draws_in,
+    in_key_order,
+    is_draw,
+    prepare_draw,
+    source_of_choice,
+)
 from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
@@ -81,6 +88,7 @@ CHECKED_INDEX, CHECKED_SLICE = "__item_from_start__", "__part_from_start__"
 ENTER_RECURSION = "__one_call_deeper__"
 CHECKED_TARGET, ITERATIONS = "__changed_from_start__", "__iterations_of_while__"
 CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__", "__interval__"
+IN_KEY_ORDER = "__in_key_order__"
 ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silence_in_model__"
 EQUAL_VALUES, MARK_TIED, REFUSE_TIED = "__equal_values__", "__mark_tied__", "__refuse_tied__"
 TIED_ROUNDS, FIRST_MATCH, ENTRIES = "__refuse_tied_rounds__", "__first_match__", "__entries__"
@@ -359,6 +367,13 @@ class _Instrumenter(ast.NodeTransformer):
 
 def _prepare_draws(function: ast.FunctionDef) -> None:
     """Make each statement draw before it begins: ``f = prepare_draw(random.choice, 2); f(...)``."""
+    sources = {source_of_choice(x, function) for x in ast.walk(function)}
+    for node in [*ast.walk(function)]:
+        for name, part in ast.iter_fields(node):
+            if isinstance(part, ast.expr) and part in sources:
+                setattr(node, name, _call(IN_KEY_ORDER, [part], part))
+            elif isinstance(node, ast.Call) and name == "args" and part and part[0] in sources:
+                part[0] = _call(IN_KEY_ORDER, [part[0]], part[0])
     blocks = (getattr(x, name, None) for x in ast.walk(function) for name in ("body", "orelse"))
     for block in [x for x in blocks if isinstance(x, list)]:
         for statement in list(block):
@@ -407,6 +422,7 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
             SORT: sort_without_ties,
             TIED_ROUNDS: refuse_tied_rounds,
             PREPARE_DRAW: prepare_draw,
+            IN_KEY_ORDER: in_key_order,
             SILENCE: silence_in_model,
         }
     )

@@ -701,7 +701,7 @@ class SymbolicEvaluator:
                 self.add_definedness_obligation(self.evaluate_formula(n.Eq(size, one), env), e)
                 return self.evaluate(only, env)
             case n.SeqItem():
-                if (chosen := encode_random_choice(self, self.counts.sums, e, env)) is not None:
+                if (chosen := encode_random_choice(self, e, env)) is not None:
                     return chosen
                 if (ranked := self._evaluate_order_statistic(e, env)) is not None:
                     return ranked

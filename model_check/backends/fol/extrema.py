@@ -123,9 +123,11 @@ class ExtremumEncoder:
         result: Term,
         law: Term,
         fact: Term,
+        what: str,
     ) -> Term:
         """Return an element ``result`` of the families that satisfies ``law``, as one of them must.
         The solver is only given ``fact``, which has to follow from that, or from their being empty.
+        A report calls the result ``what``.
         """
         signature = self.signature
         families = [
@@ -165,7 +167,7 @@ class ExtremumEncoder:
             value = t.apply_function(function, variables)
             axiom = t.substitute(lift(fact), {own: value})
             signature.axioms[function] = [t.forall(variables, t.TRUE, axiom, [(value,)])]
-            signature.approximated[function] = "an item of a sorted list"
+            signature.approximated[function] = what
         return t.apply_function(self._known[key], inputs)
 
     def _declare_extremum_function(

@@ -52,5 +52,5 @@ def encode_kth_greatest(
     law = t.implies(exists, t.conjunction((t.compare("<", few, rank), t.compare("<=", rank, many))))
     families = evaluator.element_families(values.elements(), env)
     return evaluator.extremum_encoder.encode_described(
-        families, level.sort, evaluator.unfold, result, law, fact
+        families, level.sort, evaluator.unfold, result, law, fact, "an item of a sorted list"
     )

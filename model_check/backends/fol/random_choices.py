@@ -1,68 +1,117 @@
-"""Encode ``random.choice`` from a list of elements, such as the other nodes, as any of them.
+"""Encode ``random.choice`` as any element of its list; likewise ``randrange`` and ``randint``.
 
 The cluster model draws a small number and takes the item at that position, which is an error in a
-longer list. A proof covers every size, so there the result is an element that an uninterpreted
-function of that number picks. For a short list it is the model's item, so that the formulas can
-still be compared with plain Python.
+longer list. A proof covers every size. So each option has a *key*: its position, or the element or
+the key of a dict that it was made from. The chosen key is a function of the drawn number, of which
+the solver is only told that it is one of the keys. Where formulas are compared with plain Python,
+the function gives the key at that position.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from ...ir import nodes as n
-from ...ir.sorts import ElementSort, SetSort
+from ...ir.random_options import is_listed_by_key
+from ...ir.sorts import INT, ElementSort, SeqSort, SetSort, Sort
 from . import terms as t
 from .environment import Evaluator, SymbolicEnvironment
 from .lists import match_sorted
-from .selection import choose_element
-from .sums import SumEncoder
-from .values import ElementFamily, Value, as_term, ite_value
+from .selection import select_element
+from .terms import Term
+from .values import ElementFamily, SeqValue, Value, as_term, substitute_in_family
 
 __all__ = ["encode_random_choice", "is_ascending"]
 
 
-def encode_random_choice(
-    evaluator: Evaluator, sums: SumEncoder, e: n.SeqItem, env: SymbolicEnvironment
-) -> Value | None:
-    """Return None unless this is the translation of such a call."""
+def encode_random_choice(ev: Evaluator, e: n.SeqItem, env: SymbolicEnvironment) -> Value | None:
+    """Return None unless this is the translation of such a call, with computed options."""
     match e.index:
         case n.If(n.Le(n.Size(e.of) as size, n.Literal(int(most))), n.Min(drawn), other) if (
-            other == size and size.span == e.index.span and isinstance(e.sort, ElementSort)
+            other == size and size.span == e.index.span
         ):
-            if not is_ascending(evaluator, e.of, env):
-                return None
+            options = _list_options(ev, e, env, most)
         case _:
             return None
-    sort, signature, one = e.sort, evaluator.signature, t.int_literal(1)
-    contains = evaluator.wrap_to_skip_obligations(
-        lambda x: evaluator.membership_formula(x, e.of, env)
+    if options is None:
+        return None
+    keys, sort, value_of = options
+    ev.add_definedness_obligation(_has_key(ev, keys, lambda _: t.TRUE), e)
+    key = t.fresh_variable("chosen", ev.signature.sort_name(sort))
+    law = _is_at_position(ev, keys, key, as_term(ev.evaluate(drawn, env)), most)
+    key = ev.extremum_encoder.encode_described(
+        keys, sort, ev.unfold, key, law, t.TRUE, "a random choice"
     )
-    every = evaluator.element_families(e.of, env)
-    count = sums.sum_over(sort, lambda x: (contains(x), one))
-    number = as_term(evaluator.evaluate(drawn, env))
-    index = t.ite(t.compare("<", number, count), number, t.add(count, one, -1))
-    is_long = t.compare("<", t.int_literal(most), count)
+    return ev.wrap_to_skip_obligations(value_of)(key)
 
-    def at_index(f: ElementFamily) -> ElementFamily:
-        rank = sums.sum_over(
-            sort,
-            lambda x: (
-                t.conjunction((contains(x), signature.less_than(sort, x, as_term(f.value)))),
-                one,
+
+def _list_options(
+    ev: Evaluator, e: n.SeqItem, env: SymbolicEnvironment, most: int
+) -> tuple[list[ElementFamily], Sort, Callable[[Term], Value | None]] | None:
+    """Return the keys, their sort, and the option for each."""
+    listed, outer = ev.definition_of(e.of, env)
+    match listed:
+        case n.Fold(_, value, (key, rows)) if is_listed_by_key(listed):
+            assert isinstance(rows.where, n.Eq)
+            own, each = rows.where.left, replace(rows, where=None)
+
+            def look_up(k: Term) -> Value | None:
+                row = n.Fold(n.FoldOp.SET, value, (rows,), SetSort(e.sort))
+                found = ev.element_families(row, outer.with_binding(key.name, k))
+                return select_element(found, e.sort, ev.extremum_encoder, ev.unfold).value
+
+            keys = n.Fold(n.FoldOp.SET, own, (each,), SetSort(key.sort))
+            return ev.element_families(keys, outer), key.sort, look_up
+        case _ if is_ascending(ev, listed, outer):
+            return ev.element_families(e.of, env), e.sort, lambda k: k
+        case _:
+            if not isinstance(items := ev.evaluate(e.of, env), SeqValue):
+                return None
+            if items.length.op == "number" and items.length.value <= most:
+                return None  # the drawn number reaches each position
+            end = n.Var("number of options", INT)
+            indices = n.Range(n.Literal(0, INT), end, SeqSort(INT))
+            return (
+                ev.element_families(indices, env.with_binding(end.name, items.length)),
+                INT,
+                items.at,
+            )
+
+
+def _has_key(ev: Evaluator, keys: Sequence[ElementFamily], test: Callable[[Term], Term]) -> Term:
+    def rename(f: ElementFamily) -> ElementFamily:
+        fresh = {x: ev.signature.fresh_variable("option", x.sort) for x in f.binders}
+        return substitute_in_family(f, fresh)
+
+    each = map(rename, keys)
+    return t.disjunction(
+        t.exists(f.binders, f.guard, test(as_term(f.value)), f.patterns) for f in each
+    )
+
+
+def _is_at_position(
+    ev: Evaluator, keys: Sequence[ElementFamily], key: Term, number: Term, most: int
+) -> Term:
+    """Return the formula that ``number`` keys are below this one, or all others if they are fewer.
+    No solver gets it, so it may compare the elements of any sort by their numbers."""
+
+    def has_below(x: Term, count: int) -> Term:
+        def is_next(y: Term) -> Term:
+            return t.conjunction((t.compare("<", y, x), has_below(y, count - 1)))
+
+        return _has_key(ev, keys, is_next) if count else t.TRUE
+
+    is_last = t.negate(_has_key(ev, keys, lambda y: t.compare("<", key, y)))
+    return t.conjunction(
+        t.implies(
+            t.equal(number, t.int_literal(i)),
+            t.conjunction(
+                (t.negate(has_below(key, i + 1)), t.disjunction((has_below(key, i), is_last)))
             ),
         )
-        return replace(
-            f, guard=t.conjunction((f.guard, t.disjunction((is_long, t.equal(rank, index)))))
-        )
-
-    # The solver cannot tell that some element has that rank. Either way, it gets one of the list.
-    exact, some = (
-        choose_element(x, sort, evaluator.extremum_encoder, evaluator.unfold)
-        for x in ([*map(at_index, every)], every)
+        for i in range(most)
     )
-    evaluator.add_definedness_obligation(some.some, e)
-    return exact.value and some.value and ite_value(exact.some, exact.value, some.value)
 
 
 def is_ascending(evaluator: Evaluator, e: n.Expr, env: SymbolicEnvironment) -> bool:

@@ -3,18 +3,20 @@
 A host calls the real function. In the cluster model, each statement first draws a number for each
 of its calls (:class:`~.layers.model.Choices`), and the call returns the option with that number.
 The instrumented Python and the front end both find the calls here, so they draw in the same order.
+Options that come from a set or a dict are numbered in the order of its elements or keys.
 """
 
 from __future__ import annotations
 
 import ast
 import random
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from typing import Any
 
 from ..diagnostics import Diagnostic
 from ..mutable_values import current_host
 from ..source import called_from
+from ..values import Sort
 
 __all__ = [
     "COMPUTED_OPTIONS",
@@ -22,8 +24,10 @@ __all__ = [
     "count_options",
     "delay_calls",
     "draws_in",
+    "in_key_order",
     "is_draw",
     "prepare_draw",
+    "source_of_choice",
 ]
 
 DRAWS: dict[str, Callable[..., Any]] = {
@@ -81,6 +85,59 @@ def draws_in(statement: ast.stmt, function: Function) -> list[ast.Call]:
         work += (x for x in ast.iter_child_nodes(node) if not isinstance(x, repeated))
     calls = [x for x in work if isinstance(x, ast.Call) and is_draw(x)]
     return [x for x in calls if x not in delay_calls(function)]
+
+
+def source_of_choice(call: ast.AST, function: ast.AST) -> ast.expr | None:
+    """Return the collection from which the options of ``random.choice`` are listed, one for each
+    element, if nothing else sees the order of that list. Of ``d.values()``, it is ``d``."""
+    if not (isinstance(call, ast.Call) and is_draw(call)):
+        return None
+    found, is_listed = call.args[0], False
+    if isinstance(found, ast.Name):
+        found = _only_value(found.id, function) or found
+    while True:
+        match found:
+            case (
+                ast.Call(ast.Name("list" | "tuple"), [found], [])
+                | ast.List([ast.Starred(found)])
+                | ast.ListComp(_, [ast.comprehension(_, found)])
+                | ast.GeneratorExp(_, [ast.comprehension(_, found)])
+            ):
+                is_listed = True
+            case ast.Call(ast.Attribute(entries, "keys" | "values" | "items"), [], []):
+                return entries if is_listed else None
+            case _:
+                return found if is_listed else None
+
+
+def _only_value(name: str, function: ast.AST) -> ast.expr | None:
+    """Return the value of a local that is assigned once, and only drawn from, counted or tested."""
+    values, harmless = list[ast.expr](), set[ast.AST]()
+    for node in ast.walk(function):
+        match node:
+            case ast.Assign([ast.Name(own) as x], ast.expr() as value) | ast.AnnAssign(
+                ast.Name(own) as x, _, ast.expr() as value
+            ) if own == name:
+                values.append(value)
+                harmless.add(x)
+            case ast.Call(callee, [x]) if is_draw(node) or getattr(callee, "id", "") == "len":
+                harmless.add(x)
+            case ast.If(x) | ast.IfExp(x):
+                harmless.update(x.values if isinstance(x, ast.BoolOp) else [x])
+            case ast.UnaryOp(ast.Not(), x):
+                harmless.add(x)
+            case _:
+                pass
+    uses = {x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id == name}
+    return values[0] if len(values) == 1 and uses <= harmless else None
+
+
+def in_key_order(source: Any) -> Any:
+    """Sort a set or dict of ints or of the elements of a sort. Return anything else as it is."""
+    if not isinstance(source, Set | Mapping) or not all(isinstance(x, int | Sort) for x in source):
+        return source
+    keys = sorted(source, key=lambda x: getattr(x, "index", x))
+    return {k: source[k] for k in keys} if isinstance(source, Mapping) else keys
 
 
 def count_options(call: ast.Call) -> int:
