@@ -31,6 +31,7 @@ from ballotproof.model_check.backends.fol.values import (
 )
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.ir.blame import blame_for_loop
 from ballotproof.model_check.ir.nodes import PropertyKind
 from ballotproof.model_check.ir.sorts import ElementSort, MapSort
 from ballotproof.model_check.native.step.compiled_node import compile_in_fixed_order, compile_steps
@@ -44,6 +45,7 @@ NODE_CODE = re.compile(
     r"^class \w+\(.*Cluster\[|^from ballotproof\.(spec\.nodes|lab)", re.MULTILINE
 )
 MODELS = re.compile(r"^MODELS\b", re.MULTILINE)
+FORGOTTEN = "a loop is read, but what it changes is forgotten unless it gets an invariant"
 
 
 class Refusal(NamedTuple):
@@ -84,6 +86,7 @@ def list_refusals(file: Path) -> list[Refusal] | None:
         found.append(_describe("check", error))
     spec = inline_for_prover(spec)
     evaluator = SymbolicEvaluator(spec, Signature(EncodingOptions()), collecting=True)
+    evaluator.may_skip_termination = True
     state = evaluator.unconstrained_symbolic_state()
     for action in (spec.init, *spec.actions):
         try:
@@ -96,6 +99,8 @@ def list_refusals(file: Path) -> list[Refusal] | None:
             evaluator.evaluate_formula(claim.value, SymbolicEnvironment({}, state))
         except (Unsupported, NoFirstOrderEncodingError) as error:
             found.append(_describe("prove", error))
+    places = (str(blame_for_loop(x).span) for x in evaluator.forgotten_loops)
+    found += [Refusal((), FORGOTTEN, x) for x in places]
     return list(dict.fromkeys(found))
 
 
@@ -129,7 +134,7 @@ def main() -> None:
     for x in (x for found in results for x in found):
         places[x.tools, re.sub(r"`[^`]*`", "`...`", x.cause)[:140]].append(x.place)
     for (tools, cause), where in sorted(places.items(), key=lambda x: -len(x[1])):
-        print(f"{len(where):4}  {' and '.join(tools)}: {cause}")
+        print(f"{len(where):4}  {' and '.join(tools) or 'note'}: {cause}")
         print(*(f"        {x}" for x in where), sep="\n")
 
 

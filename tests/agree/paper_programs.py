@@ -356,7 +356,8 @@ def _compare_formulas(model: Model, conditions: VerificationConditions) -> str:
                 defined += validator._definedness_obligation_holds(action, None)
     except Unsupported:
         return "no formula"
-    return f"agrees in {defined} states" + ", and is not evaluable" * bool(validator.undetermined)
+    said = f"agrees in {defined} states" + ", and is not evaluable" * bool(validator.undetermined)
+    return said + ", but forgets a loop" * bool(encoder.evaluator.forgotten_loops)
 
 
 def check_handlers(seeds: Iterable[int], *, has_invariants: bool) -> Counter[str]:

@@ -9,7 +9,7 @@ from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.clause_proofs import prove_clause
-from benchmarks.checking.census import list_refusals
+from benchmarks.checking.census import FORGOTTEN, list_refusals
 
 from ..model_check.induction.argument.drafts import run_here
 from .operand_programs import check_programs
@@ -37,7 +37,7 @@ def test_a_local_may_become_none_or_get_another_type():
 def test_each_kind_of_handler_agrees(number):
     """The states that are left out have a tie."""
     tied = {2: 4, 4: 3, 5: 3}
-    expected = "no formula" if number == 8 else f"agrees in {tied.get(number, 5)} states"
+    expected = f"agrees in {tied.get(number, 5)} states" + ", but forgets a loop" * (number == 8)
     assert check_handler(generate(40 + number, GRAMMAR["HANDLER"][number])) == expected
 
 
@@ -87,9 +87,9 @@ def test_a_protocol_is_compiled_and_read_as_it_stands(name):
     assert list_refusals(DATA / f"{name}.py") == []
 
 
-def test_a_loop_of_the_base_is_refused_at_the_line_of_the_variant():
+def test_a_loop_of_the_base_is_named_at_the_line_of_the_variant():
     (refusal,) = list_refusals(DATA / "restarted_snapshot.py")
-    assert refusal.tools == ("prove",)
+    assert (refusal.tools, refusal.cause) == ((), FORGOTTEN)
     assert refusal.place.endswith("restarted_snapshot.py:27:13")
 
 
@@ -97,9 +97,9 @@ def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path
     lines = [
         "x = [v for v in r.votes for _ in Id][1]",
         "self.last = x.slot",
-        "while self.done < 2:",
+        "self.done = [v for v in self.log for _ in Id][2].slot",
     ]
-    body = "".join(f"        {x}\n" for x in (*lines, "    self.done += self.done + 1"))
+    body = "".join(f"        {x}\n" for x in lines)
     (file := tmp_path / "two_refusals.py").write_text(NODE.replace("BODY", body), encoding="utf-8")
     (refusal,) = list_refusals(file)
     assert [x in refusal.cause for x in lines] == [True, False, True]
@@ -107,10 +107,10 @@ def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path
 
 
 def test_prove_names_the_refusals_of_both_stages_at_once(tmp_path):
-    program = "x = round(r.start);self.last = x;while self.done < 2:;\tself.done += self.done + 1"
+    program = "x = round(r.start);self.last = x;self.done = [k for k in self.queue for _ in Id][2]"
     (tmp_path / "both.py").write_text(write_node(program), encoding="utf-8")
     _, said = run_here(["prove", "both.py", "--jobs=1"], tmp_path)
-    assert ["BP304" in said, "while self.done" in said, "self.last = x" in said] == [1, 1, 0]
+    assert ["BP304" in said, "self.done = [k" in said, "self.last = x" in said] == [1, 1, 0]
 
 
 def test_a_queue_and_a_sorted_message_are_proved_without_loop_invariants(tmp_path):

@@ -18,6 +18,7 @@ class Problem(Enum):
     INVARIANT_AFTER_ROUND = "may be false after a round of its loop"
     REPEATED_KEY = "may have two items with the same key; add a lemma that excludes that"
     SECOND_TRIGGER = "may be reached by two elements of the batch"
+    NO_SEARCH = "may not narrow its bounds as a binary search does; write a `@loop_invariant`"
 
 
 def fail(problem: Problem, span: Span) -> n.Expr:

@@ -29,7 +29,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import INT, ElementSort, EnumSort, SetSort, Sort
+from ...ir.sorts import INT, ElementSort, EnumSort, SetSort, Sort, SubsetSort
 from . import cardinality, linear
 from . import terms as t
 from .duplicates import encode_injective
@@ -369,10 +369,13 @@ class CountEncoder:
         return [without_tags(self._evaluator.unfold(x)) for x in found]
 
     def _compares_with_every_node(self, x: Term) -> bool:
-        """Return whether the length of a dict seems to stand for the size of a fixed cluster."""
+        """Return whether the length of a dict seems to stand for the size of a fixed cluster. The
+        protocol then also reads that size, or has quorums of the whole cluster."""
         counts = [self._counts[y] for y in self._placeholders(x) if y in self._lengths]
         sorts = (y.measure.of for y in counts if y.measure is not None)
-        return len(self._placeholders(x)) > 1 and not self._counted_sorts.isdisjoint(sorts)
+        with_quorums = {y.of for y in self._evaluator.spec.sorts if isinstance(y, SubsetSort)}
+        is_fixed = not (self._counted_sorts | with_quorums).isdisjoint(sorts)
+        return len(self._placeholders(x)) > 1 and is_fixed
 
     def _encode_nonnegative_as_written(self, x: Term) -> Term:
         form = linear.normalise(x)
@@ -581,17 +584,35 @@ class CountEncoder:
         measure = self._checked_measure(count)
         own = self.thresholds.threshold(measure, factor, bound)
         wider = self.thresholds.threshold(measure, factor, t.add(bound, t.int_literal(factor)))
-        owner = cardinality.find_owner(count.keys, measure.of) if measure.weight is ONE else None
-        if owner is None or not (adds_one or self._lacks_one_to_intersect(own, wider)):
+        found = self._find_owner(count.keys, count.env, measure) if measure.weight is ONE else None
+        if found is None or not (adds_one or self._lacks_one_to_intersect(own, wider)):
             return self._encode_reached(own, count.keys, count.env)
         evaluate = self._evaluator.wrap_to_skip_obligations(self._evaluator.evaluate)
-        is_counted = self._membership(count.keys, count.env)(as_term(evaluate(owner, count.env)))
-        joined = n.WithElement(count.keys, owner, count.keys.sort)
-        with_owner = self._encode_reached(wider, joined, count.env)
+        (owner, env), node = found, as_term(evaluate(*found))
+        is_counted = self._membership(count.keys, count.env)(node)
+        if env is not count.env:
+            owner = n.Var("the counting node", owner.sort)
+            env = count.env.with_binding(owner.name, node)
+        with_owner = self._encode_reached(
+            wider, n.WithElement(count.keys, owner, count.keys.sort), env
+        )
         if is_counted is t.FALSE:
             return with_owner
         as_written = t.conjunction((is_counted, self._encode_reached(own, count.keys, count.env)))
         return t.disjunction((with_owner, as_written))
+
+    def _find_owner(
+        self, e: n.Expr, env: SymbolicEnvironment, measure: Measure
+    ) -> tuple[n.Expr, SymbolicEnvironment] | None:
+        """Guess the node that counts, also from the definitions of the locals that a set reads."""
+        if (owner := cardinality.find_owner(e, measure.of)) is not None:
+            return owner, env
+        for x in walk.subexpressions(e):
+            if isinstance(x, n.Var) and isinstance(x.sort, SetSort):
+                source, outer = self._evaluator.definition_of(x, env)
+                if source is not x and (found := self._find_owner(source, outer, measure)):
+                    return found
+        return None
 
     def _lacks_one_to_intersect(self, own: Threshold, wider: Threshold) -> bool:
         a, b = (Intersection(x.measure, (x, x)).arithmetic for x in (own, wider))

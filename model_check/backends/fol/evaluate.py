@@ -17,7 +17,7 @@ from functools import cache, cached_property, partial
 from typing import NoReturn, TypeVar, assert_never, cast
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.errors import InternalError, Span, Unsupported
 from ....spec.lang.nodes.description import is_in_cluster_model
 from ...ir import nodes as n
 from ...ir import walk
@@ -114,6 +114,14 @@ class SymbolicEvaluator:
     definitions: NamedFormulas | None = None
     power_sets: dict[str, Sort] = field(default_factory=dict)
     """The sorts of all sets of some values, each with the sort of those values."""
+    may_skip_termination: bool = False
+    """Whether a loop of a node that has no formula may be replaced by an invariant. That allows
+    more steps than Python takes, and does not show that the loop ends."""
+    forgotten_loops: list[n.Loop] = field(default_factory=list)
+    """Those of them that have got the invariant True."""
+    formless_loops: set[Span] = field(default_factory=set)
+    copies_with_forms: dict[Span, set[str]] = field(default_factory=dict)
+    """Which loops of the source have had no formula, and which copies of them have had one."""
 
     @cached_property
     def counts(self) -> CountEncoder:
@@ -312,7 +320,7 @@ class SymbolicEvaluator:
                     self.element_families(e.of, env)  # to collect definedness obligations
                     return self._evaluate_length_of_parts(rows)
                 size = self.counts.evaluate(e, env)
-                is_dict = self.is_node_code and getattr(e.of.sort, "is_dict", False)
+                is_dict = self.is_node_code and self._lists_dict(e.of, env)
                 return self.counts.mark_as_length(size) if is_dict else size
             case n.SeqItem() | n.Slice() | n.Concat() | n.Seq() | n.Range():
                 return self._evaluate_sequence_operation(e, env)
@@ -326,6 +334,18 @@ class SymbolicEvaluator:
                 raise InternalError(f"{e.span}: a helper call was not inlined")
             case _:
                 assert_never(e)
+
+    def _lists_dict(self, e: n.Expr, env: SymbolicEnvironment) -> bool:
+        """Return whether this is a dict, or has an element for each of its keys, or for all but
+        one, such as the node's own."""
+        if getattr(e.sort, "is_dict", False):
+            return True
+        match self.definition_of(e, env)[0]:
+            case n.Fold(n.FoldOp.SET, _, (n.Generator(name, _, entries, where),)):
+                is_whole = where is None or _excludes_one_key(where, name)
+                return is_whole and getattr(entries.sort, "is_dict", False)
+            case _:
+                return False
 
     def _evaluate_literal(self, e: n.Literal) -> Value:
         match e.value:
@@ -1176,6 +1196,16 @@ class SymbolicEvaluator:
 def _always_raises(e: n.Expr) -> bool:
     """Return whether an expression is the translation of ``raise``."""
     return isinstance(e, n.SeqItem) and isinstance(e.of, n.Seq) and not e.of.items
+
+
+def _excludes_one_key(test: n.Expr, entry: str) -> bool:
+    match test:
+        case n.Not(
+            n.Eq(n.TupleItem(n.Var(own), 0), other) | n.Eq(other, n.TupleItem(n.Var(own), 0))
+        ):
+            return own == entry and entry not in walk.variable_names(other)
+        case _:
+            return False
 
 
 def _is_first_hit_or_end(e: n.Fold) -> bool:

@@ -19,6 +19,7 @@ from ...ir.blame import blame_for_loop
 from ...ir.loop_invariants import split_invariants
 from ...ir.sorts import BOOL, BagSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
+from .bisection import guess_search_invariants
 from .dependent_loops import rewrite_dependent_loop, rewrite_sorted_loop
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from .invariant_rule import LOOP_STATE, EncodedLoop, Point, cut_loop
@@ -58,6 +59,10 @@ __all__ = ["SymbolicActionResult", "execute_symbolically"]
 BEFOREHAND = "compute the new value by a comprehension or `max`, and assign it once"
 MOST_REWRITES = 200
 """A loop is refused after this many forms of it and of its parts have been tried."""
+
+
+class _NoFormError(Unsupported):
+    """Each form of a loop is refused, whether or not obligations are collected."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -309,22 +314,52 @@ class _SymbolicExecutor:
         invariants, body = split_invariants(s)
         if invariants:
             return self.execute_by_invariants(replace(s, body=body), invariants, run, path)
+        # A handler is inlined many times, and trying each form of a loop can take seconds. A copy
+        # that has taken a form must do so again, or the obligations of that form would be lost.
+        copies = self.ev.copies_with_forms.setdefault(s.span, set())
+        if not self.depth and s.span in self.ev.formless_loops and s.name not in copies:
+            return self.execute_by_guess(s, run, path)
+        collected, conditions = len(self.ev.obligations), len(self.ev.context)
         self.depth += 1
         try:
-            return self.execute_first_form(s, run, path)
-        except Unsupported:
-            if self.ev.is_node_code:
+            after = self.execute_first_form(s, run, path)
+        except Unsupported as refusal:
+            if not self.ev.is_node_code:
+                raise
+            if self.depth > 1 or not (
+                self.ev.may_skip_termination and isinstance(refusal, _NoFormError)
+            ):
                 self.ev.raise_unsupported(blame_for_loop(s), NODE_LOOPS)
-            raise
+        else:
+            copies.add(s.name)
+            return after
         finally:
             self.depth -= 1
+        del self.ev.obligations[collected:], self.ev.context[conditions:]
+        self.ev.formless_loops.add(s.span)
+        return self.execute_by_guess(s, run, path)
+
+    def execute_by_guess(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
+        """Give a loop that has no form the invariant of a binary search, or else none."""
+        before, claims = guess_search_invariants(s, run.env.names)
+        for x in before:
+            run = self.execute_statement(x, run, path)
+        if not claims:
+            self.ev.forgotten_loops.append(s)
+        return self.execute_by_invariants(s, claims, run, path, is_guess=True)
 
     def execute_by_invariants(
-        self, s: n.Loop, invariants: list[n.Expr], run: _ExecutionState, path: Term
+        self,
+        s: n.Loop,
+        invariants: list[n.Expr],
+        run: _ExecutionState,
+        path: Term,
+        *,
+        is_guess: bool = False,
     ) -> _ExecutionState:
         """Execute one arbitrary round. This is never within the variables of another loop, whose
         rounds would share the arbitrary values."""
-        cut, env = cut_loop(s, invariants, run.env.names), run.env
+        cut, env = cut_loop(s, invariants, run.env.names, is_guess=is_guess), run.env
         for x in (*(x.variable for x in cut.arbitrary), *filter(None, [cut.element])):
             name = self.ev.signature.fresh_name(LOOP_STATE)
             try:
@@ -375,10 +410,10 @@ class _SymbolicExecutor:
             else:
                 after = attempt(block, collecting=ev.collecting)
                 if after is None and ev.collecting and attempt(block, collecting=False):
-                    break
+                    raise refusals[0]
             if after is not None:
                 return after
-        raise refusals[0]
+        raise _NoFormError(*refusals[0].args) from refusals[0]
 
     def list_forms(
         self, s: n.Loop, env: SymbolicEnvironment

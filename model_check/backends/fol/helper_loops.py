@@ -63,9 +63,11 @@ def _has_loop_invariant(spec: n.Spec, f: n.Function) -> bool:
     return is_own or any(_has_loop_invariant(spec, x) for x in calls)
 
 
-def list_refusals_of_actions(spec: n.Spec) -> Iterator[str]:
-    """Yield what has no first-order form in each action of a specification without helpers."""
+def list_refusals_of_actions(spec: n.Spec, *, is_final: bool = False) -> Iterator[str]:
+    """Yield what has no first-order form in each action of a specification without helpers. If
+    that ``is_final``, leave out the loops for which an invariant can stand."""
     evaluator = SymbolicEvaluator(spec, Signature(EncodingOptions()), collecting=True)
+    evaluator.may_skip_termination = is_final
     for action in (spec.init, *spec.actions):
         try:
             execute_symbolically(evaluator, action, evaluator.unconstrained_symbolic_state())

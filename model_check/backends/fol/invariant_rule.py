@@ -89,8 +89,11 @@ class EncodedLoop:
     inner: tuple[EncodedLoop, ...] = ()
 
 
-def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) -> CutLoop:
-    """``outer`` are the locals in scope. The loop's body no longer has its invariants."""
+def cut_loop(
+    s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str], *, is_guess: bool = False
+) -> CutLoop:
+    """``outer`` are the locals in scope. The loop's body no longer has its invariants.
+    One that ``is_guess`` is a plain formula, which is reported at the loop."""
     arbitrary: list[Arbitrary] = []
 
     def some(name: str, sort: Sort) -> n.Var:
@@ -105,8 +108,15 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
 
     def claims(progress: n.Expr) -> Iterator[n.Expr]:
         for claim in invariants:
-            assert isinstance(claim, n.LetIn)
-            yield replace(claim, value=progress)
+            if is_guess:
+                yield claim
+            else:
+                assert isinstance(claim, n.LetIn)
+                yield replace(claim, value=progress)
+
+    def check(claim: n.Expr, problem: Problem) -> n.Stmt:
+        never = fail(Problem.NO_SEARCH, s.span) if is_guess else fail(problem, claim.span)
+        return n.Let("asserted invariant", n.If(claim, n.Literal(True, BOOL), never, BOOL))
 
     domain = n.Var(f"domain of {s.name}", s.domain.sort)
     chosen: n.Var | None = None
@@ -132,10 +142,10 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
         known = n.And((n.IsSubset(done, domain), n.Implies(has_more, is_new)))
     arbitrary.append(Arbitrary(done, first, after))
     stop = n.Require(n.Literal(False, BOOL))
-    again = (*(_assert(x, Problem.INVARIANT_AFTER_ROUND) for x in claims(after)), stop)
+    again = (*(check(x, Problem.INVARIANT_AFTER_ROUND) for x in claims(after)), stop)
     block = (
         n.Let(domain.name, s.domain if isinstance(s.domain, n.Range) else _by_position(s.domain)),
-        *(_assert(x, Problem.INVARIANT_AT_ENTRY) for x in claims(first)),
+        *(check(x, Problem.INVARIANT_AT_ENTRY) for x in claims(first)),
         *_forget(s, [x for x in variables.values() if x != flag], any_value, {}),
         n.Require(known),
         *map(n.Require, claims(done)),
@@ -156,11 +166,6 @@ def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) ->
 def _by_position(e: n.Expr) -> n.Expr:
     """Let a computed list have one value, whose length is that of its items."""
     return n.TupleItem(n.Tuple((e,), TupleSort((e.sort,))), 0, e.sort)
-
-
-def _assert(claim: n.Expr, problem: Problem) -> n.Stmt:
-    never = fail(problem, claim.span)
-    return n.Let("asserted invariant", n.If(claim, n.Literal(True, BOOL), never, BOOL))
 
 
 def _forget(

@@ -133,7 +133,7 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
         case _:
             return None
     tests = test.parts if isinstance(test, n.And) else (test,)
-    for counter, _, step in _induction_variables(body, variables):
+    for counter, position, step in _induction_variables(body, variables):
         gaps = [*_gaps_to_limits(tests, counter, step, variables)]
         others, changing = tests[len(gaps) :], variables.keys() - reads(counter)
         if not gaps and step == 1:
@@ -147,12 +147,31 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
                 rounds = n.Var(name, INT)
             first = counter if step == 1 else number(0)
             counted = n.Range(first, n.Add(first, rounds), SeqSort(INT))
-            loop: n.Stmt = replace(s, domain=counted, body=body)
+            loop: n.Stmt = replace(
+                s, domain=counted, body=_repeat_tests(others, body, position, counter, step)
+            )
             if not body[1:]:
                 distance = n.Mul(number(step), n.Max(rounds, number(0), INT))
                 loop = assign(counter, n.Add(counter, distance))
             return (n.Branch(flag, (*scan, loop, stop), ()),)
     return None
+
+
+def _repeat_tests(
+    tests: Sequence[n.Expr], body: Block, position: int, counter: Variable, step: int
+) -> Block:
+    """Guard a round by the tests that it has passed, if they count or quantify. A solver seldom
+    derives such a test from the fact that the first round to fail it comes later."""
+    if not any(isinstance(x, n.Fold) for e in tests for x in walk.subexpressions(e)):
+        return body
+    test = n.And(tuple(tests))
+    if position == len(body) - 1:
+        return n.Branch(test, body[:-1], ()), body[-1]
+    if position == 0:
+        return body[0], n.Branch(
+            substitute(test, counter, n.Sub(counter, number(step))), body[1:], ()
+        )
+    return body
 
 
 def _gaps_to_limits(

@@ -588,5 +588,6 @@ def _add_refusals_of_prover(errors: SpecError, model: Model) -> None:
         return
     with suppress(SpecError):
         rest = inline_for_prover(read_without_refused_statements(model))
-        for refusal in dict.fromkeys(list_refusals_of_actions(attach_empty_invariants(rest))):
+        refusals = list_refusals_of_actions(attach_empty_invariants(rest), is_final=True)
+        for refusal in dict.fromkeys(refusals):
             errors.each[-1].advice += f"\n\n{refusal}"

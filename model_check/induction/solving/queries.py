@@ -14,6 +14,7 @@ from functools import cached_property, partial
 from typing import Any, TypeVar
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import Unsupported
 from ...backends.fol import terms as t
 from ...backends.fol.evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from ...backends.fol.execute import SymbolicActionResult, execute_symbolically
@@ -145,6 +146,7 @@ class QueryEncoder:
             if style.by_depth
             else SymbolicEvaluator(spec, self.signature)
         )
+        self.evaluator.may_skip_termination = not conditions.proof.rankings
         self.thresholds = self.evaluator.counts.thresholds
         self.before: Fields = self.evaluator.unconstrained_symbolic_state()
         self.definitions: NamedFormulas | None = None
@@ -162,6 +164,7 @@ class QueryEncoder:
         """The execution whose symbols each definedness obligation has, by that one's name."""
         self._hypotheses: dict[str, Term] = {}
         self._cases: dict[int, tuple[n.Action, list[SymbolicActionResult]]] = {}
+        self._refusals: dict[int, tuple[n.Action, Unsupported]] = {}
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
@@ -225,10 +228,16 @@ class QueryEncoder:
         """
         if id(action) not in self._cases:
             execute = partial(execute_symbolically, self.evaluator, self.seal(action), self.before)
-            if self.conditions.excludes_errors:
-                found = _require_definedness(*self._collect_definedness_conditions(execute))
-            else:
-                found = execute()
+            if id(action) in self._refusals:  # trying each form of a loop can take seconds
+                raise self._refusals[id(action)][1]
+            try:
+                if self.conditions.excludes_errors:
+                    found = _require_definedness(*self._collect_definedness_conditions(execute))
+                else:
+                    found = execute()
+            except Unsupported as refusal:
+                self._refusals[id(action)] = action, refusal
+                raise
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 

@@ -26,7 +26,10 @@ from ...induction.obligations.proof_obligations import (
     RefinementPremise,
     VerificationConditions,
 )
+from ...induction.solving.forgotten_loops import describe_forgotten_loop, list_forgotten_loops
 from ...induction.solving.prover import ProofStatus
+from ...induction.solving.queries import QueryEncoder
+from ...induction.solving.strategies import default_encoding
 from ...induction.vacuity_witnesses import InvariantViolation
 from ...ir import nodes as n
 from ...ir import walk
@@ -52,6 +55,9 @@ def format_open_obligations(
     """Explain why proof obligations are open, with a counterexample to induction for one."""
     p, cti = answer.result, answer.cti
     is_open = answer.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED)
+    if is_open and is_cluster(p.conditions.proof.of):
+        encoder = QueryEncoder(p.conditions, default_encoding(p.conditions))
+        yield from (f"  {describe_forgotten_loop(x)}" for x in list_forgotten_loops(encoder))
     if (log := answer.inference and answer.inference.log) and log.failure:
         lines = [*log.failure]
         if len(lines) > LOG_LINES and not details:

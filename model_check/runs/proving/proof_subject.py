@@ -20,6 +20,7 @@ from ...induction.inference.search import (
 from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ...induction.solving.cache import CachedProof
+from ...induction.solving.forgotten_loops import list_forgotten_loops
 from ...induction.solving.prover import (
     RESOURCES,
     ProverSettings,
@@ -30,6 +31,7 @@ from ...induction.vacuity_witnesses import (
     InvariantViolation,
     NonVacuityEvidence,
 )
+from ...ir import nodes as n
 from ..plans.stage import (
     Outcome,
     conclude,
@@ -128,6 +130,7 @@ class ProofSubject:
         self.settings, self.effort, self.status = settings, effort, status
         self.start, self.given = start, read_given_lemmas(start, ())
         self.last: tuple[ProofSource, ProofResult] | None = None
+        self._encoder: QueryEncoder | None = None
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
         if self.is_node_code:
@@ -183,12 +186,19 @@ class ProofSubject:
         self.status.report(text)
         return seconds
 
+    def _encode_given(self) -> QueryEncoder:
+        conditions = self.given.conditions
+        if self._encoder is None or self._encoder.conditions is not conditions:
+            self._encoder = QueryEncoder(conditions, default_encoding(conditions))
+        return self._encoder
+
+    def forgotten_loops(self) -> list[n.Loop]:
+        """Return the loops that have neither a formula nor an invariant."""
+        return [*list_forgotten_loops(self._encode_given()).values()]
+
     def obligations_without_first_order_form(self) -> list[str]:
         """Return the obligations that no lemma can help with, so that none is searched for."""
-        encoder, found = (
-            QueryEncoder(self.given.conditions, default_encoding(self.given.conditions)),
-            [],
-        )
+        encoder, found = self._encode_given(), []
         for cell in self.given.conditions.obligations:
             if cell.property_name not in self.given.optional and not is_trivially_preserved(cell):
                 try:

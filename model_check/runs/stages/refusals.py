@@ -6,6 +6,7 @@ from contextlib import suppress
 
 from ....spec.lang.errors import Unsupported
 from ...induction.inference.proof_source import ProofSource
+from ...induction.solving.forgotten_loops import has_effects
 from ..plans.stage import (
     CannotRun,
     NotApplicable,
@@ -20,7 +21,12 @@ from ..proving.refutation import Refuter
 def refuse_unreadable_code(subject: ProofSubject, _: Turn) -> Outcome:
     if not subject.is_node_code:
         return NotApplicable("a specification is read when lemmas are inferred")
+    if any(map(has_effects, loops := subject.forgotten_loops())):
+        reason = "no lemma can help until the loop has an invariant"
+        return subject.conclude(subject.build_incomplete_result(reason))
     if not (refused := subject.obligations_without_first_order_form()):
+        if loops:
+            subject.status.show_once(subject.build_incomplete_result(""))
         return Passed()
     subject.prove(
         ProofSource(subject.start, dropped=subject.given.unused), subject.settings, refused

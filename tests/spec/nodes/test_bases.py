@@ -161,11 +161,12 @@ def test_the_reduced_search_tries_every_draw(tmp_path):
 
 
 def test_prove_names_an_unreadable_loop_without_a_search_for_lemmas(tmp_path):
-    loop = "k = 1\n        while k < self.base:\n            k *= 2\n        self.output("
+    lines = ["k = 1", "while k < self.base:", "    self.output(k)", "    k *= 2", "self.output("]
+    loop = "\n        ".join(lines)
     (tmp_path / "coins.py").write_text(COINS.replace("self.output(", loop), "utf-8")
     code, said = run_here(["prove", "coins.py", "--jobs", "1"], tmp_path)
-    assert (code, "coins.py:9:15: no first-order form" in said) == (14, True), said
-    assert "--time" not in said
+    assert (code, "coins.py:9:15: the rounds of this loop" in said) == (14, True), said
+    assert ["no lemma can help" in said, "larger --time" in said] == [True, False]
 
 
 def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):

@@ -177,7 +177,7 @@ def test_a_missing_induction_is_suggested_and_the_protocol_is_not_called_left_ou
 
 
 def test_a_refused_step_is_reported_before_anything_is_solved(tmp_path, solved):
-    loop = "k = m.stamp.number\n        while k % 7 != 0:\n            k = 3 * k + 1\n        "
+    loop = "k = [m.stamp.number for _ in range(2) for _ in range(2)][1]\n        "
     protocol = RELAY.replace(
         "self.notes.add(Note(Stamp(m.stamp.number + 1", f"{loop}self.notes.add(Note(Stamp(k"
     )

@@ -84,7 +84,8 @@ def test_nothing_but_the_invariant_is_known_after_the_loop(old, lost):
 
 
 def test_an_outer_loop_cannot_share_the_values_of_an_inner_one():
-    """Each round would then output the same power."""
+    """Each round would then output the same power. Instead the outer loop's outputs are forgotten,
+    so the invariant of the next loop may be false at its entry."""
     twice = "        for x in (*self.unique, amount):\n"
     loop = "        for y in self.payers:\n            self.output(self.round_up(y))\n"
     edits = (
@@ -92,7 +93,7 @@ def test_an_outer_loop_cannot_share_the_values_of_an_inner_one():
         ("on_request, 2)", "on_request, 3)"),
         ("on_request)", "on_request, 2)"),
     )
-    assert list_open(*edits) == {DEFINED, POSITIVE, "request/no_debt"}
+    assert list_open(*edits) == {DEFINED}
 
 
 @pytest.mark.parametrize(
@@ -153,12 +154,12 @@ def test_the_report_names_a_failing_invariant(claim, when, tmp_path):
 
 
 def test_all_refusals_come_at_once_but_none_for_a_loop_with_an_invariant():
-    more = "        self.balance = round(amount)\n        while self.balance < 3:\n"
+    more = "        self.balance = round(amount)\n        self.balance = "
     last = "                self.balance += x\n"
     with pytest.raises(SpecError) as refusal:
-        list_open((last, f"{last}{more}            self.balance *= 2\n"))
+        list_open((last, f"{last}{more}[x for x in self.unique for _ in self.unique][0]\n"))
     said = str(refusal.value)
-    assert ["BP304" in said, "while self.bal" in said, "while power" in said] == [True, True, False]
+    assert ["BP304" in said, "[x for x in" in said, "while power" in said] == [True, True, False]
 
 
 def test_a_search_ignores_loop_invariants():

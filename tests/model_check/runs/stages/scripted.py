@@ -76,6 +76,7 @@ def proof_subject(script=None):
         build_empty_proof_result=lambda _: EMPTY,
     )
     nothing = dict.fromkeys((SWARM, BRIEF, MODELS, "refuter.model_check.return_value"))
+    nothing["forgotten_loops.return_value"] = []
     nothing["obligations_without_first_order_form.return_value"] = []
     subject.configure_mock(**nothing | (script or {}))
     return subject
