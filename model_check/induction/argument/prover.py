@@ -175,6 +175,25 @@ class ArgumentProver(Prover):
                 add(result)
             yield name, result
 
+    def _derive_lemma(self, cell: ProofObligation) -> ObligationResult:
+        """Derive a lemma, if possible from those before it. The solver may find a shortcut through
+        a later one, but that one could then not assume this lemma after a step."""
+        premises, order = (
+            self._list_premises(cell.property_name),
+            self.conditions.invariant_order_indices,
+        )
+        found = self.prove_obligation(cell, premises)
+        earlier = [x for x in premises if order[x] < order[cell.property_name]]
+        cited = self._list_citations(cell.goal, cell.name)
+        if not found.status.holds or not cited or set(found.lemmas) <= {*earlier, *cited}:
+            return found
+        was_brief, self._is_brief = self._is_brief, True
+        try:
+            direct = self.prove_obligation(cell, [x for x in premises if x in (*earlier, *cited)])
+        finally:
+            self._is_brief = was_brief
+        return direct if direct.status.holds else found
+
     def _is_derived(self, name: str) -> bool:
         why = self.conditions.justifications.get(name)
         return why is not None and why.is_derived
@@ -231,6 +250,15 @@ class ArgumentProver(Prover):
         )
 
     @cached_property
+    def _uncited_steps(self) -> list[str]:
+        """The derived lemmas that no other cites, before and after a step. Their author wrote them
+        for a lemma whose citations are not theirs to edit, such as an inherited one."""
+        written = self.conditions.justifications
+        cited = {name for x in written.values() for name in x.cites}
+        names = [x for x in written if written[x].is_derived and x not in cited]
+        return [*names, *(f"{x}'" for x in names)]
+
+    @cached_property
     def _queries(self) -> QueryCache:
         settings = self.settings
         needs_solver = settings.seeds or settings.smtlib is not None or settings.solver != "z3"
@@ -245,9 +273,9 @@ class ArgumentProver(Prover):
         self, cell: ProofObligation, among: Sequence[str] | None = None
     ) -> ObligationResult:
         """Answer an obligation for each handler, from ``among`` or all that it may assume."""
-        start_s = time.process_time()
         if among is None and cell.part is ObligationKind.IMPLIED:
-            among = self._list_premises(cell.property_name)
+            return self._derive_lemma(cell)
+        start_s = time.process_time()
         try:
             queries = self.encoder_for_options(BY_DEPTH).queries(cell, among)
             if not queries and cell.part is ObligationKind.CONSECUTION:
@@ -287,7 +315,8 @@ class ArgumentProver(Prover):
             if not is_known:
                 start = partial(
                     ProofSearch, self.encoder_for_options, query, settings,
-                    own=cell.property_name, cited=[*cited, *lemmas], hints=used, later=later,
+                    own=cell.property_name, cited=[*cited, *lemmas], later=later,
+                    hints=[*used, *self._uncited_steps],
                     induction=encoder.induction_of(cell), model=self._model,
                 )  # fmt: skip
                 key = (cell.name, query.case, *before, *later)

@@ -1,5 +1,6 @@
 """A class with lemmas gets an answer for each lemma and handler, also from a warm cache."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -208,3 +209,21 @@ def test_one_class_for_a_variant_has_the_goals_of_its_base_and_can_be_tested_for
     conditions = generate_obligations(found.proof)
     assert sorted(conditions.goals) == ["election_safety", "state_machine_safety"]
     assert not is_premise_unmeetable(conditions, "leaders_elected")
+
+
+def test_a_lemma_is_derived_as_it_says_although_a_later_one_is_a_shortcut(tmp_path, monkeypatch):
+    used, shortcuts = ProofSearch.used.fget, []
+
+    def prefer_the_shortcut(search):
+        if search.query.name.startswith("any state/step") and "later" in search.query.hypotheses:
+            shortcuts.append(search)
+            return ["later"]
+        return used(search)
+
+    monkeypatch.setattr(ProofSearch, "used", property(prefer_the_shortcut))
+    weak = "all(m.stamp.number >= -2 for m in self.notes)"
+    later = define("later", "self.step()", "uses=[step]")
+    lemmas = define("high", FROM_MINUS_ONE) + define("step", weak, "follows_from=[high]") + later
+    _, said = prove(tmp_path, lemmas, "--details", "--no-cache")
+    assert shortcuts
+    assert re.search(r"any state/step +proved.*\n +from high\n", said), said
