@@ -3,6 +3,8 @@
 It is a function of which the solver is told two things: it is one of the values, and at least k of
 the values are as large. That fewer are larger is left out. It would make the solver name, for each
 value and quorum, a member that falls short, whose value it would then treat likewise, without end.
+Where that is no danger, ``Multiset.kth_greatest`` gives the exact value, with which one can also
+prove that the last item is the greatest.
 """
 
 from __future__ import annotations

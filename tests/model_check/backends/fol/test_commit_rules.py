@@ -55,6 +55,10 @@ RULES = {
     "largest": f"self.commit(heapq.nlargest(k, {ALL})[-1])",
     "median": f"self.commit(statistics.median_low({ALL}))",
     "greatest on a majority": f"xs = {ALL}\nself.commit(max((n for n in xs if sum(m >= n for m in xs) >= k), default=old))",
+    "least of the largest": f"self.commit(min(sorted({ALL}, reverse=True)[:k]))",
+    "last of a filter": f"ns = [n for n in range(self.size + 1) if {STORED}]\nif ns:\n self.commit(ns[-1])",
+    "walk forward": "ms = [m for p, m in self.match.items() if p != self.me]\nbest = None\nn = self.done + 1\nwhile n <= self.size and 1 + sum(m >= n for m in ms) > (len(ms) + 1) / 2:\n best = n\n n += 1\nif best is not None:\n self.commit(best)",
+    "binary search": "lo, hi = self.done, self.size\nwhile lo < hi:\n n = (lo + hi + 1) // 2\n if " + STORED + ":\n  lo = n\n else:\n  hi = n - 1\nself.commit(lo)",
     "local function": "def agree(n):\n return {self.me} | {s for s in self.match if self.match[s] >= n}\nns = {n for n in range(self.size + 1) if len(agree(n)) >= k}\nif ns:\n self.commit(max(ns))",
     "each index": f"for n in range(self.done + 1, self.size + 1):\n if {STORED}:\n  self.commit(n)",
     "scan down": "for n in range(self.size, self.done, -1):\n count = 1\n for m in self.match.values():\n  if m >= n:\n   count += 1\n if count >= k:\n  self.commit(n)\n  break",
@@ -64,6 +68,8 @@ WRONG = {
     "upper median": RULES["star"].replace("(len(xs) - 1)", "len(xs)"),
     "the leader twice": RULES["plus"].replace("[self.size]", "[self.size, self.size]"),
     "one too few": RULES["each index"].replace(">= k", ">= k - 1"),
+    "walks too far": RULES["walk forward"].replace("> (len(ms)", ">= (len(ms)"),
+    "searches too far": RULES["binary search"].replace(">= k", ">= k - 1"),
 }
 
 
@@ -86,3 +92,9 @@ def test_a_rule_is_proved(name):
 @pytest.mark.parametrize("name", WRONG)
 def test_a_rule_that_commits_too_much_is_not(name):
     assert not is_proved(WRONG[name], thorough=False)
+
+
+def test_the_last_item_of_a_sorted_list_is_the_greatest():
+    """This needs `Multiset.kth_greatest`, as the medians need `encode_kth_greatest`."""
+    listed = "sorted([self.size if p == self.me else self.match[p] for p in Id])"
+    assert is_proved(f"assert {listed}[-1] >= self.size", thorough=False)
