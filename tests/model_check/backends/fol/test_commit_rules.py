@@ -68,7 +68,7 @@ WRONG = {
     "upper median": RULES["star"].replace("(len(xs) - 1)", "len(xs)"),
     "the leader twice": RULES["plus"].replace("[self.size]", "[self.size, self.size]"),
     "one too few": RULES["each index"].replace(">= k", ">= k - 1"),
-    "walks too far": RULES["walk forward"].replace("> (len(ms)", ">= (len(ms)"),
+    "walks too far": RULES["walk forward"].replace("1 + sum", "2 + sum"),
     "searches too far": RULES["binary search"].replace(">= k", ">= k - 1"),
 }
 
