@@ -10,6 +10,7 @@ entry by entry         a merge into a dict becomes a search for each key (:mod:`
 closed forms           counters and queues, also of a ``while`` (:mod:`.loop_counters`)
 private entries        each round changes its own entry or item (:mod:`.own_entries`)
 single trigger         the one round of a batch that completes a quorum is taken out
+constant distances     an inner loop of one round is its body (:mod:`.constant_distances`)
 =====================  ========================================================================
 
 Each result has the effect and at least the errors of the loop. The executor tries them in turn.
@@ -27,6 +28,7 @@ from ...ir import walk
 from ...ir.object_fields import split_object_fields
 from ...ir.sorts import BOOL, INT, ElementSort, SeqSort, SetSort
 from .assertions import Problem, fail
+from .constant_distances import fold_distances
 from .entry_loops import change_entry_by_entry
 from .lists import elements_of
 from .loop_counters import bound_while, count_list_changes, remove_counters
@@ -91,7 +93,21 @@ def rewrite_dependent_loop(s: n.Loop, outer: Collection[str]) -> Iterator[Block]
         if _has_ascending_variable(s):
             steps += (_split_at_break, _use_prefix_values, _split_at_trigger)
         steps += (count_list_changes, remove_counters, privatise_entries, require_distinct_keys)
-    yield from filter(None, (step(s, variables) for step in steps))
+    yield from filter(
+        None, (step(s, variables) for step in (*steps, _test_flag_first, fold_distances))
+    )
+
+
+def _test_flag_first(s: n.Loop, _: Variables) -> Block | None:
+    """A loop by position reads its item before it tests the flag of its ``break``."""
+    match s.domain, s.body:
+        case n.Range(n.Literal(0), n.Size(whole)), (
+            n.Let(_, n.SeqItem(of, n.Var(s.name))) as item,
+            n.Branch(n.Var() as flag, body, ()),
+        ) if of == whole and flag.name != item.name:
+            return (replace(s, body=(n.Branch(flag, (item, *body), ()),)),)
+        case _:
+            return None
 
 
 def _append_by_comprehension(s: n.Loop, variables: Variables) -> Block | None:

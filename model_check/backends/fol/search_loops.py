@@ -7,8 +7,10 @@ from dataclasses import replace
 
 from ...ir import nodes as n
 from ...ir import walk
+from ...ir.object_fields import substitute
 from ...ir.sorts import BOOL, INT, SeqSort
 from .lists import by_position
+from .loop_variables import ONE, linear_form, number, sum_of
 
 __all__ = ["rewrite_search_loop"]
 
@@ -30,6 +32,10 @@ def rewrite_search_loop(
         return None
     each = n.Generator(s.name, s.sort, s.domain, test, span=s.span)
     some = by_position(n.Fold(n.FoldOp.ANY, TRUE, (each,), BOOL, span=s.span))
+    if isinstance(s.domain, n.Range) and (least := _solve_for_round(test, s.name)) is not None:
+        start = n.If(n.Le(s.domain.low, least), least, s.domain.low, INT)
+        found = n.LetIn(f"errors of {s.name}", some, n.Lt(start, s.domain.high), BOOL)
+        return n.Branch(n.And((running, found)), (n.Let(s.name, start), *body), (), span=s.span)
     index = replace(some, op=n.FoldOp.MIN, body=n.Var(some.generators[0].name, INT), sort=INT)
     first = index if isinstance(s.domain, n.Range) else n.SeqItem(s.domain, index, s.sort)
     return n.Branch(n.And((running, some)), (n.Let(s.name, first), *body), (), span=s.span)
@@ -61,3 +67,29 @@ def _condition_of_break(
             return FALSE
         case _:
             return None
+
+
+def _solve_for_round(test: n.Expr, name: str) -> n.Expr | None:
+    """Return the least round that passes a test such as ``2 * (i + 1) > len(Id)``. The item of a
+    sorted list in that round is then an order statistic."""
+    own = walk.bound_names(test)
+    match test := _without_locals(test):
+        case n.Lt(left, right) | n.Le(left, right) if left.sort == INT:
+            gap = linear_form(n.Add(n.Sub(right, left), number(isinstance(test, n.Le))))
+        case _:
+            return None
+    slope, rest = gap.pop(n.Var(name, INT), 0), sum_of({x: -k for x, k in gap.items()})
+    if slope <= 0 or not walk.variable_names(rest).isdisjoint({name, *own}):
+        return None
+    return n.Add(rest if slope == 1 else n.Div(rest, number(slope)), ONE)
+
+
+def _without_locals(test: n.Expr) -> n.Expr:
+    """Substitute the innermost first, since a round may assign a local twice."""
+    match test:
+        case n.And((only, n.Literal(True))):
+            return _without_locals(only)
+        case n.LetIn(local, value, body):
+            return substitute(_without_locals(body), n.Var(local, value.sort), value)
+        case _:
+            return test

@@ -6,10 +6,12 @@ one must not be proved.
 
 # ruff: noqa: E501  # a text stays on one line
 
+from dataclasses import replace
 from textwrap import indent
 
 import pytest
 
+from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
@@ -64,6 +66,11 @@ RULES = {
     "scan down": "for n in range(self.size, self.done, -1):\n count = 1\n for m in self.match.values():\n  if m >= n:\n   count += 1\n if count >= k:\n  self.commit(n)\n  break",
     "while": f"n = self.size\nwhile n > self.done:\n if {STORED}:\n  self.commit(n)\n  break\n n -= 1",
 }  # fmt: skip
+ONE_AT_A_TIME = "while self.done < self.size and 1 + sum(m > self.done for m in self.match.values()) >= k:\n self.commit(self.done + 1)"
+RANKED = f"for c, m in enumerate(sorted({ALL}, reverse=True), 1):\n if 2 * c > len(Id):\n  self.commit(m)\n  break"
+COUNTED = (
+    f"c = 0\nfor m in sorted({ALL}, reverse=True):\n c += 1\n if c >= k:\n  self.commit(m)\n  break"
+)
 WRONG = {
     "upper median": RULES["star"].replace("(len(xs) - 1)", "len(xs)"),
     "the leader twice": RULES["plus"].replace("[self.size]", "[self.size, self.size]"),
@@ -98,3 +105,26 @@ def test_the_last_item_of_a_sorted_list_is_the_greatest():
     """This needs `Multiset.kth_greatest`, as the medians need `encode_kth_greatest`."""
     listed = "sorted([self.size if p == self.me else self.match[p] for p in Id])"
     assert is_proved(f"assert {listed}[-1] >= self.size", thorough=False)
+
+
+@pytest.mark.parametrize(
+    ("rule", "right", "wrong"),
+    [
+        (ONE_AT_A_TIME, "m > self.done", "m >= self.done"),
+        (RANKED, "2 * c >", "2 * c + 2 >"),
+        (COUNTED, "c = 0", "c = 1"),
+    ],
+    ids=["one at a time", "ranked", "counted"],
+)
+def test_a_rule_is_proved_without_triggers_but_not_its_twin(rule, right, wrong):
+    """That is the prover which a variant of Raft gets if it counts."""
+
+    def is_argued(text):
+        with loaded(FRAME.replace("RULE", indent(text, " " * 8))) as (model,):
+            proof = build_starting_proof(model.protocol, [model]).proof
+            conditions = generate_obligations(replace(proof, triggers="automatic"))
+            own = [x for x in conditions.obligations if x.action_name == "request"]
+            results = ArgumentProver(conditions, ProverSettings(thorough=False)).prove(own)
+        return all(x.status.holds for x in results.values())
+
+    assert [is_argued(rule), is_argued(rule.replace(right, wrong))] == [True, False]
