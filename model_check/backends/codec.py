@@ -50,6 +50,7 @@ from ..ir.sorts import (
     SetSort,
     Sort,
     SubsetSort,
+    Taggable,
     TupleSort,
     UnionSort,
     enum_member_name_for_string,
@@ -166,7 +167,7 @@ class Codec:
                     enum_member_name_for_string(x) if sort.name == STRINGS else x.name
                 )
             case RecordSort() if untag(sort) is not sort:
-                return (self.tags[sort], x.index)
+                return (self.tags[sort], self.encode(untag(sort), x))
             case RecordSort():
                 parts = (self.encode(s, getattr(x, name)) for name, s in sort.fields)
                 return (self.tags[sort], *parts)
@@ -207,7 +208,7 @@ class Codec:
                 return list(self.enum_class(sort))[v]
             case RecordSort() | UnionSort():
                 record = self.records[v[0]]
-                if isinstance(element := untag(record), ElementSort):
+                if isinstance(element := untag(record), Taggable):
                     return self.decode(element, v[1])
                 parts = zip(record.fields, v[1:], strict=True)
                 return self.record_class(record)(
@@ -241,7 +242,8 @@ class Codec:
         return self._classes_by_name[sort.name]
 
     def _union_alternative_for_object(self, sort: UnionSort, x: Any) -> RecordSort:
-        return next(r for r in sort.records if str(untag(r)) == type(x).__name__)
+        name = STRINGS if type(x) is bytes else sort_name_of_class(type(x))
+        return next(r for r in sort.records if str(untag(r)) == name)
 
     def _entries_in_key_order(self, sort: MapSort, x: Map[Any, Any]) -> Iterator[tuple[Any, Any]]:
         entries = dict(x.items())

@@ -501,6 +501,8 @@ class Interpreter:
             if not isinstance(error, UnexpectedNoneError) or found.code != "BP505":
                 raise
         if isinstance(error, UnexpectedNoneError):
+            if any(f.span == Span(*error.args) for f in self.spec.functions):  # a dict's lookup
+                self._raise_if_normal_form_is_stricter()
             raise none_used(Span(*error.args)) from None
         self._raise_if_normal_form_is_stricter()
         self.raise_if_set_order_matters()
@@ -514,7 +516,8 @@ class Interpreter:
             error = SpecError(
                 Diagnostic.EXPRESSION.code,
                 "translated code has an error in this method, where Python has none",
-                "let a recursion or a count end within 32 rounds, and test a key with `in`",
+                "let a recursion or a count end within 32 rounds, test a key with `in`, limit an "
+                "exponent with `min`, and give each sorted value a key of its own",
                 at,
             )
             error.is_stricter = True

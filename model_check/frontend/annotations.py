@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import ast
 import typing
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Callable
 from dataclasses import field, fields
 from enum import Enum
-from types import UnionType
+from types import GenericAlias, UnionType
 from typing import Any, TypeVar
 
 from ...spec.lang.classes import dataclass
@@ -16,6 +16,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.loop_invariants import LoopOfMethod
 from ...spec.lang.network import Network
+from ...spec.lang.nodes.default_dicts import default_dicts_of
 from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.nodes.extensions import Extensions
 from ...spec.lang.source import (
@@ -27,13 +28,19 @@ from ...spec.lang.source import (
     show_type,
     written_hints_of,
 )
-from ...spec.lang.stored_types import FrozenDict, adopt_record_class, is_named_tuple, is_string_type
+from ...spec.lang.stored_types import (
+    FrozenDict,
+    adopt_record_class,
+    is_named_tuple,
+    is_string_type,
+    union_of,
+)
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
-from .coercion import join_sorts, union_of_records
+from .coercion import join_sorts, strip_optional, union_of_records
 from .diagnostics.advice import advise_on_unsupported_type
 from .diagnostics.duplicates import check_class_duplicates
-from .diagnostics.special_methods import RECORD_BASE_ADVICE, check_value_class
+from .diagnostics.special_methods import OPERATORS, PRINTING, RECORD_BASE_ADVICE, check_value_class
 from .python_sorts import (
     CounterSort,
     DequeSort,
@@ -69,6 +76,8 @@ class AnnotationTranslator:
     elements: dict[type[Any], ir.ElementSort | ir.SubsetSort] = field(default_factory=dict)
     records: dict[type[Any], ir.RecordSort] = field(default_factory=dict)
     tagged: dict[ir.RecordSort, None] = field(default_factory=dict)  # the sorts in unions
+    default_dicts: dict[type[Any], dict[str, type]] = field(default_factory=dict)  # by record
+    unions: dict[ir.UnionSort, None] = field(default_factory=dict)
     enums: dict[type[Enum], ir.EnumSort] = field(default_factory=dict)
     strings: tuple[str, ...] = ()  # the members that stand for strings, as far as they are known
     new_strings: set[str] = field(default_factory=set)  # those that were found besides
@@ -77,6 +86,7 @@ class AnnotationTranslator:
     has_python_sorts: bool = False
     normal_forms: dict[Any, ast.FunctionDef | ast.AsyncFunctionDef] = field(default_factory=dict)
     """The methods that are translated in their :mod:`.normal_form`."""
+    methods_with_other_ties: set[Any] = field(default_factory=set)  # see `read`
     failed_methods: dict[Any, None] = field(default_factory=dict)  # those with an error
     loop_invariants: dict[Any, LoopOfMethod] = field(default_factory=dict)  # only in a proof
     fixes_order: bool = False  # see `read_in_fixed_order`
@@ -144,6 +154,12 @@ class AnnotationTranslator:
             return self.string_sort()
         if (inner := getattr(annotation, "__supertype__", None)) in (int, str):  # a NewType
             return self.translate_value_type(inner, fail)
+        if origin is typing.Literal:
+            return self.translate_value_type(union_of(map(type, arguments)), fail)
+        if origin is typing.Final and not mutable_part_sorts(
+            fixed := self.translate_value_type(arguments[0], fail)
+        ):
+            return fixed
         if annotation is bool:
             return ir.BOOL
         if annotation is int:
@@ -184,11 +200,30 @@ class AnnotationTranslator:
             raise error.advised(
                 "named tuples of different classes can be equal: write `@dataclass(frozen=True)`"
             )
-        return ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
+        if len(records) == 1 and ir.untag(records[0]) == self.string_sort():
+            return self.string_sort()
+        union = ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
+        self.unions[union] = None
+        return union
+
+    def join(self, a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
+        """Return the sort of a value that has one of two sorts. A sort, an enumeration or ``int``
+        is joined with another only as part of a union that some annotation has."""
+        if (joined := join_sorts(a, b)) is not None:
+            return joined
+        inner = (strip_optional(x) for x in (a, b))
+        parts = {ir.untag(y) for x in inner for y in ir.record_alternatives(x) or [x]}
+        for union in self.unions:
+            if len(listed := tuple(x for x in union.records if ir.untag(x) in parts)) == len(parts):
+                is_optional = any(isinstance(x, ir.OptionSort) for x in (a, b))
+                return ir.OptionSort(ir.UnionSort(listed)) if is_optional else ir.UnionSort(listed)
+        return None
 
     def tag_if_element(self, sort: ir.Sort) -> ir.Sort:
-        """Return what a sort is as a member of a union."""
-        if isinstance(sort, ir.ElementSort):
+        """Return what a sort is as a member of a union. The members of an enumeration with a base
+        such as ``int`` can be equal to values of other classes, so it has no such form."""
+        cls = self.python_class_of_sort(sort) if isinstance(sort, ir.EnumSort) else None
+        if isinstance(sort, ir.Taggable) and (cls is None or not _has_own_equality(cls)):
             self.tagged[sort := ir.tag_element_sort(sort)] = None
         return sort
 
@@ -277,13 +312,18 @@ class AnnotationTranslator:
             self._register_class(cls)
             hints = written_hints_of(cls)
             self._open.append(cls)
+            self.default_dicts[cls] = default_dicts = default_dicts_of(cls)
+            translate = self.translate_value_type
+            if is_node_class(cls):
+                translate = self.translate_value_or_counter_type
             try:
                 parts = []
                 for f in fields(cls):
                     at = member_span(cls, f.name)
-                    parts.append(
-                        (f.name, self.translate_value_type(hints[f.name], error_factory(at)))
-                    )
+                    hint = hints[f.name]
+                    if f.name in default_dicts and typing.get_origin(hint) is defaultdict:
+                        hint = GenericAlias(dict, typing.get_args(hint))
+                    parts.append((f.name, translate(hint, error_factory(at))))
             finally:
                 self._open.pop()
             sort = ir.RecordSort(cls.__name__, tuple(parts))
@@ -307,6 +347,10 @@ class AnnotationTranslator:
             )
 
 
+def _has_own_equality(cls: type[Any]) -> bool:
+    return any("__eq__" in vars(x) for x in cls.__mro__[:-1])
+
+
 def _refuse_class_with_behaviour(cls: type[Any], *, may_extend: bool) -> None:
     """Refuse a record, sort or enumeration whose body defines behaviour, because only the Python
     engine would run it. **Errors** BP134, BP137, BP140."""
@@ -319,7 +363,9 @@ def _refuse_class_with_behaviour(cls: type[Any], *, may_extend: bool) -> None:
         if isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef):
             if hasattr(cls, "__record__") and not statement.name.startswith("__"):
                 continue  # it is translated where it is called
-            if issubclass(cls, Enum) and not statement.name.startswith("_"):
+            if hasattr(cls, "__record__") and statement.name in (*OPERATORS, *PRINTING):
+                continue
+            if issubclass(cls, Enum) and (statement.name[0] != "_" or statement.name in PRINTING):
                 continue
             if statement.name == "__post_init__" and not hasattr(cls, statement.name):
                 continue  # `instantiate` has left it out

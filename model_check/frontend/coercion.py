@@ -87,8 +87,8 @@ def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
 
 
 def _is_tagged_in(element: ir.Sort, union: ir.Sort) -> bool:
-    """Return whether the first is an element sort, and the second a union that lists it."""
-    is_element = isinstance(element, ir.ElementSort)
+    """Return whether the first is not a record, and the second a union that lists it."""
+    is_element = isinstance(element, ir.Taggable)
     return is_element and element in map(ir.untag, ir.record_alternatives(union))
 
 
@@ -199,7 +199,7 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             return None if of is None else n.Slice(of, e.low, e.high, sort, span=e.span)
     if is_subsort(e.sort, sort):
         return e
-    if isinstance(e.sort, ir.ElementSort) and _is_tagged_in(e.sort, sort):
+    if isinstance(e.sort, ir.Taggable) and _is_tagged_in(e.sort, sort):
         return n.Record(ir.tag_element_sort(e.sort), (e,), span=e.span)
     if isinstance(e.sort, ir.TupleSort) and isinstance(sort, ir.SeqSort | ir.TupleSort):
         apart = n.Tuple(_tuple_components(e), e.sort, span=e.span)
@@ -331,7 +331,7 @@ def narrow_to_sort(e: n.Expr, sort: ir.Sort) -> n.Expr:
         e = unwrap_optional(e)
     if isinstance(e.sort, ir.UnionSort) and sort != e.sort and is_subsort(sort, e.sort):
         e = n.Cast(e, sort, span=e.span)
-    elif isinstance(sort, ir.ElementSort) and _is_tagged_in(sort, e.sort):
+    elif isinstance(sort, ir.Taggable) and _is_tagged_in(sort, e.sort):
         tagged = ir.tag_element_sort(sort)
         e = e if e.sort == tagged else n.Cast(e, tagged, span=e.span)
         e = n.Attr(e, ir.TAGGED_FIELD, sort, span=e.span)

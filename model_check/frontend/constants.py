@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import deque
 from enum import Enum
 from typing import Any
 
@@ -14,7 +15,7 @@ from .annotations import error_factory
 from .builders import make_tuple
 from .coercion import NOTHING, strip_optional, try_coerce
 from .context import MethodContext
-from .python_sorts import ListSort, MutableSetSort, mutable_part_sorts
+from .python_sorts import DequeSort, DictSort, ListSort, MutableSetSort, mutable_part_sorts
 
 __all__ = [
     "can_be_ir_literal",
@@ -78,22 +79,35 @@ def translate_python_constant(m: MethodContext, value: Any, span: Span) -> n.Exp
     return n.SetOf(items, ir.SetSort(of), span=span) if all(x.sort == of for x in items) else None
 
 
-def translate_initial_value(m: MethodContext, value: Any, sort: ir.Sort, at: Span) -> n.Expr | None:
-    """Translate a new copy of an object, or return None if it is not a value of this sort."""
-    own = strip_optional(sort)
+def translate_initial_value(
+    m: MethodContext, value: Any, sort: ir.Sort, at: Span, seen: set[int] | None = None
+) -> n.Expr | None:
+    """Translate a new copy of an object, or return None if it is not a value of this sort, or if
+    it has one mutable object twice. ``seen`` has the ``id`` of those that were translated."""
+    own, seen = strip_optional(sort), set() if seen is None else seen
     if adopt_record_class(type(value)):
         own = m.declared.annotations.translate_record_class(type(value), error_factory(at))
         parts = [(getattr(value, name), its) for name, its in own.fields]
-    elif (type(value), type(own)) in ((list, ListSort), (set, MutableSetSort)):
+    elif (type(value), type(own)) in ((list, ListSort), (set, MutableSetSort), (deque, DequeSort)):
         assert isinstance(own, ListSort | MutableSetSort)
-        parts = [(x, own.of) for x in (value if type(value) is list else sorted(value, key=repr))]
+        parts = [(x, own.of) for x in (sorted(value, key=repr) if type(value) is set else value)]
+    elif type(value) is dict and type(own) is DictSort and not own.is_map:
+        parts = [x for k, v in value.items() for x in ((k, own.key), (v, own.value))]
     else:
         constant = translate_python_constant(m, value, at)
         fits = constant is not None and (value is None or not mutable_part_sorts(sort))
         return try_coerce(constant, sort) if fits and constant is not None else None
-    items = tuple(e for x, its in parts if (e := translate_initial_value(m, x, its, at)))
-    if len(items) < len(parts) or any(mutable_part_sorts(its) for _, its in parts):
-        return None  # two mutable parts could be one object
+    if (mutable_part_sorts(own) and id(value) in seen) or getattr(
+        value, "maxlen", None
+    ) is not None:
+        return None
+    seen.add(id(value))
+    items = tuple(e for x, its in parts if (e := translate_initial_value(m, x, its, at, seen)))
+    if len(items) < len(parts):
+        return None
     if isinstance(own, ir.RecordSort):
         return try_coerce(n.Record(own, items, span=at), sort)
-    return try_coerce((n.Seq if type(value) is list else n.SetOf)(items, own, span=at), sort)
+    if isinstance(own, DictSort):
+        pairs = zip(items[::2], items[1::2], strict=True)
+        items = tuple(n.Tuple(x, own.pair_sort, span=at) for x in pairs)
+    return try_coerce((n.Seq if isinstance(own, ListSort) else n.SetOf)(items, own, span=at), sort)

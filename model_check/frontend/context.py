@@ -84,7 +84,8 @@ OPERATIONS = {
     "index, +, [i], [m:n], del, in, len and `for`",
     "deque": "it supports append, appendleft, extend, pop, popleft, remove, clear, copy, count, "
     "index, [i], in, len and `for`",
-    "Counter": "it supports [k], get, copy, in, len, and `for` over keys, values and items",
+    "Counter": "it supports [k], get, pop, clear, copy, del, in, len, and `for` over keys, values "
+    "and items",
     "set": "it supports add, discard, remove, clear, update, copy, |, &, -, <=, in, len and `for`",
     "dict": "it supports get, pop, setdefault, update, clear, copy, [k], del, in, len, and `for` "
     "over keys, values and items",
@@ -167,6 +168,7 @@ class ProtocolContext:
     analysed_helpers: set[str] = field(default_factory=set)  # see `shared_mutation`
     effectful: set[Callee] = field(default_factory=set)  # helpers with a value and an effect
     lookups: dict[tuple[Span, ir.Sort], str] = field(default_factory=dict)  # see `dict_encoding`
+    stricter: dict[Callable[..., Any], None] = field(default_factory=dict)  # see `note_stricter`
     float_operands: list[Span] = field(default_factory=list)  # see `constructs.division`
     # Each `xs[k] = ...` with a loop over the keys `k` of `xs`, or with a local of that loop.
     stores_at_own_key: set[tuple[Span, Span | str]] = field(default_factory=set)
@@ -254,6 +256,8 @@ class MethodContext:
     def refuses_ties(self) -> bool:
         """Whether this code has the ties of ``spec/lang/ties``: a method of a node, or a function
         of its module."""
+        if self.method in self.declared.annotations.methods_with_other_ties:
+            return False
         tree = method_ast(self.method)
         is_function = self.method.__qualname__ == self.method.__name__ or is_static(tree)
         is_function &= bool(tree.args.args)
@@ -271,6 +275,10 @@ class MethodContext:
     def is_ordered(self, domain: n.Expr) -> bool:
         """Return whether code may depend on the order in which it iterates over a domain."""
         return is_ordered_domain(domain) or self.fixes_order
+
+    def note_stricter(self) -> None:
+        """Note that this method's translation may have an error where Python has none."""
+        self.declared.stricter[self.method] = None
 
     def assignable_locals(self, scope: Scope) -> set[str]:
         """Return the IR names of the locals whose value may change."""

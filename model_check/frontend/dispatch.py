@@ -275,7 +275,7 @@ def translate_immutable_value(
     e = translate_expression(m, node, scope, expect)
     if isinstance(strip_optional(e.sort), UnorderedListSort):
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type="the source of this list")
-    if isinstance(strip_optional(e.sort), CounterSort):
+    if isinstance(strip_optional(e.sort), CounterSort) and not isinstance(expect, CounterSort):
         raise m.unsupported_error(node, "a Counter inside a value", "write `dict(...)` around it")
     return m.require_immutable(e, node)
 

@@ -208,6 +208,8 @@ def note_argument_sorts_for_inference(
     function = callee.function
     names = [x for x in _parameter_names(callee) if x not in dict(callee.classes)]
     typed = (*function.__annotations__, *dict(callee.sorts))
+    if (tree := m.declared.annotations.normal_forms.get(function)) is not None:
+        typed = (*(x.arg for x in tree.args.args if x.annotation), *dict(callee.sorts))
     untyped = [x for x in names[receiver is not None :] if x not in typed]
     if untyped and not hasattr(function, "__kind__"):
         for error in _starred_parameter_errors(MethodContext(m.declared, function, callee=callee)):
@@ -259,6 +261,12 @@ def match_arguments(
     """Return the argument, or the default value, for each of these parameters of a call."""
     name, arguments = callee.function.__name__, [*([receiver] if receiver else []), *node.args]
     names = _parameter_names(callee) if callee.classes else names
+    if callee.function.__code__.co_flags & inspect.CO_VARARGS:
+        packed = inspect.getargs(callee.function.__code__).varargs or ""
+        names = [*(x for x in names if x != packed), packed]
+        rest = ast.copy_location(ast.Tuple(arguments[len(names) - 1 :], ast.Load()), node)
+        if len(arguments) >= len(names) - 1:
+            arguments[len(names) - 1 :] = [rest]
     given: dict[str, ast.expr] = dict(zip(names, arguments, strict=False))
     for keyword in node.keywords:
         if keyword.arg is None or keyword.arg not in names or keyword.arg in given:
@@ -617,6 +625,8 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
             with m.errors.catching():
                 fail = m.error_factory(argument.annotation)
                 sort = m.declared.annotations.translate_value_type(hints[name], fail)
+                if name == getattr(method_ast(m.method).args.vararg, "arg", None):
+                    sort = ir.SeqSort(sort)
                 passed = inferred_sort(m.declared.annotations, m.method, name)
                 if passed is not None and _is_handler(m, m.callee):
                     sort = join_sorts(sort, passed) or sort

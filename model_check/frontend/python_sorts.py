@@ -18,8 +18,8 @@ from ..ir import sorts as ir
 __all__ = [
     "CONTAINERS", "CounterSort", "DequeSort", "DictSort", "FrozenDictSort", "ListSort",
     "MutableRecordSort", "MutableSetSort", "NamedTupleSort", "NonFieldSetSort", "UnorderedListSort",
-    "can_hashing_raise", "erase_python_sorts", "inner_sorts", "is_hashable", "is_mutable",
-    "mutable_part_sorts", "reinterpret_as_sort",
+    "can_hashing_raise", "erase_python_sorts", "has_counter", "inner_sorts", "is_hashable",
+    "is_mutable", "mutable_part_sorts", "reinterpret_as_sort",
 ]  # fmt: skip
 
 # No operation applies to a dict or an unordered list unless it is written for one, so they extend
@@ -84,7 +84,8 @@ class DictSort(_OtherSort):
 
 @dataclass(frozen=True, slots=True)
 class CounterSort(DictSort):
-    """A ``Counter``. Its ``==`` ignores counts of 0, so it is never compared or part of a value."""
+    """A ``Counter``. Its ``==`` ignores counts of 0, so it is never compared, and part of no
+    value but a node."""
 
     def __str__(self) -> str:
         return f"Counter[{self.key}]"
@@ -152,6 +153,12 @@ def mutable_part_sorts(sort: ir.Sort) -> frozenset[ir.Sort]:
         )
     own = frozenset({sort} if is_mutable(sort) else ())
     return own.union(*map(mutable_part_sorts, inner_sorts(sort)))
+
+
+@lru_cache(maxsize=1024)
+def has_counter(sort: ir.Sort) -> bool:
+    parts = (sort.value,) if isinstance(sort, DictSort | ir.MapSort) else inner_sorts(sort)
+    return isinstance(sort, CounterSort) or any(map(has_counter, parts))
 
 
 def inner_sorts(sort: ir.Sort) -> tuple[ir.Sort, ...]:

@@ -31,7 +31,6 @@ from ...spec.lang.nodes.inheritance import ClusterMeta
 from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
-from ...spec.lang.resolution import resolve_name
 from ...spec.lang.source import class_span, method_ast, span_of, text_of
 from ...spec.lang.ties import describe_ties
 from ..ir import nodes as n
@@ -223,11 +222,11 @@ def _translate_with_inference(
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
     normal_forms: dict[Any, Function] = {}
-    refusals = Refusals()
+    refusals, other_ties = Refusals(), set[Any]()
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         found.normal_forms, found.fixes_order = normal_forms, fixes_order
-        found.is_partial = is_partial
+        found.is_partial, found.methods_with_other_ties = is_partial, other_ties
         found.loop_invariants = loop_invariants_of(protocol) if is_proof else {}
         if is_cluster(protocol):
             found.extensions = extensions_of(protocol)
@@ -248,27 +247,24 @@ def _normalise_failed(
     found: AnnotationTranslator, errors: SpecError, known: Refusals, is_node: bool
 ) -> bool:
     """Add to the ``known`` refusals, and return whether there is a new normal form. Plain Python
-    refuses ties by the text as it is written, so a form that would refuse others is of no use."""
+    refuses ties by the text as it is written, so a form in which it would refuse others may not
+    rely on that: each of its choices must have an order."""
     is_changed = False
     for method in found.failed_methods:
         old, written = found.normal_forms.get(method), method_ast(method)
         lines = range(written.lineno, (written.end_lineno or 0) + 1)
         if known.update(errors, method.__code__.co_filename, lines) or old is None:
-            tree = normalise(
-                method, known.active, is_node=is_node, is_final=_is_final(found, method)
-            )
+            name = method.__name__
+            owners = [
+                x for x in found.records if any(vars(y).get(name) is method for y in x.__mro__)
+            ]
+            tree = normalise(method, known.active, owners, is_node=is_node)
             if old is None or ast.dump(tree) != ast.dump(old):
-                if found.fixes_order or describe_ties(tree) == describe_ties(written):
-                    found.normal_forms[method], is_changed = tree, True
+                found.normal_forms[method], is_changed = tree, True
+                found.methods_with_other_ties.discard(method)
+                if not found.fixes_order and describe_ties(tree) != describe_ties(written):
+                    found.methods_with_other_ties.add(method)
     return is_changed
-
-
-def _is_final(found: AnnotationTranslator, method: Callable[..., Any]) -> bool:
-    """Return whether a function of a module, or a method of a record, is what its name calls."""
-    if method.__qualname__ == (name := method.__name__):
-        return resolve_name(method, name) is method
-    owners = [x for x in found.records if any(vars(y).get(name) is method for y in x.__mro__)]
-    return bool(owners) and all(getattr(x, name) is method for x in owners)
 
 
 def _raise_with_written_names(errors: SpecError) -> None:
@@ -321,6 +317,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         ]
         check_shared_mutation(d, [*steps, *(x.body for x in properties), *mappings])
     d.errors.raise_if_any()
+    stricter = (x for x, tree in d.annotations.normal_forms.items() if is_stricter(tree, x))
     return n.Spec(
         protocol.__name__,
         tuple(d.declarations),
@@ -334,8 +331,9 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         refinements,
         doc="" if (doc := inspect.getdoc(protocol)) == inspect.getdoc(Protocol) else doc or "",
         float_operands=tuple(d.float_operands),
-        stricter_methods=tuple(
-            span_of(x) for x, tree in d.annotations.normal_forms.items() if is_stricter(tree, x)
+        stricter_methods=(
+            *map(span_of, (*stricter, *d.stricter)),
+            *(class_span(x) for x, own in d.annotations.default_dicts.items() if own),
         ),
         span=at,
     )

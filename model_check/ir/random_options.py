@@ -28,7 +28,7 @@ def list_numbered_sorts(spec: n.Spec) -> set[Sort]:
     sort keeps the possible results of a step, but not its parameters."""
     if not any(f.name == "undrawn" for f in spec.fields):
         return set()
-    bodies = (x.body for x in (spec.init, *spec.actions, *spec.functions))
+    bodies = [*(x.body for x in (spec.init, *spec.actions)), *(x.body for x in spec.functions)]
     lists = (e for x in bodies for e in walk.subexpressions(x) if isinstance(e, n.Fold))
     keys = (e.generators[0].sort for e in lists if is_listed_by_key(e))
     return {x for x in keys if isinstance(x, ElementSort)}

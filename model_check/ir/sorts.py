@@ -33,6 +33,7 @@ __all__ = [
     "SetSort",
     "Sort",
     "SubsetSort",
+    "Taggable",
     "TupleSort",
     "UnionSort",
     "common_sort",
@@ -264,18 +265,21 @@ def record_alternatives(sort: Sort) -> tuple[RecordSort, ...]:
 
 
 TAGGED_FIELD = "element_"
+Taggable = ElementSort | EnumSort | IntSort
+"""The sorts besides records that a union can list."""
 
 
-def tag_element_sort(sort: ElementSort) -> RecordSort:
-    """Return the record that stands for an element in a union, as in ``Client | Server``."""
-    return RecordSort(f"{sort.name}_", ((TAGGED_FIELD, sort),))
+def tag_element_sort(sort: Taggable) -> RecordSort:
+    """Return the record that stands for an element, a member or a number in a union, as in
+    ``Client | Server``."""
+    return RecordSort(f"{sort}_", ((TAGGED_FIELD, sort),))
 
 
 def untag(sort: Sort) -> Sort:
-    """Return the element sort for which a record stands, or else the sort itself."""
+    """Return the sort for which a record of a union stands, or else the sort itself."""
     match sort:
-        case RecordSort(name, ((field_name, ElementSort() as of),)) if field_name == TAGGED_FIELD:
-            return of if name == f"{of.name}_" else sort
+        case RecordSort(name, ((field_name, of),)) if field_name == TAGGED_FIELD:
+            return of if isinstance(of, Taggable) and name == f"{of}_" else sort
         case _:
             return sort
 

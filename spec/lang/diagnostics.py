@@ -329,7 +329,7 @@ class Diagnostic(Enum):
         "BP213",
         "this pattern is outside the specification language",
         "use class patterns `case Promise(ballot=b)`, enum members, None, names, `|` and `_`; "
-        "test a dict, or the rest of a sequence, with `if`",
+        "test a dict with `if`",
     )
     MATCH_SUBJECT = _Limit(
         "BP214",

@@ -6,15 +6,17 @@ mutable copy. So two fields that share a list at the end of a step have separate
 
 from __future__ import annotations
 
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Mapping
 from contextvars import ContextVar
 from dataclasses import fields
-from types import UnionType
+from functools import partial
+from types import GenericAlias, UnionType
 from typing import Any, Union, get_args, get_origin
 from weakref import WeakKeyDictionary
 
 from .network import Network
+from .nodes.default_dicts import default_dicts_of
 from .nodes.extensions import signature_of
 from .protocol import Protocol, fields_of, persistence
 from .source import valid_hints_and_errors, written_hints_of
@@ -133,6 +135,8 @@ def _make_copier(annotation: Any, *, thaw: bool, whole: Any = None) -> Copy | No
     """Return a function that copies a value, in either form, to its mutable or its stored form; or
     None if the two are the same. ``whole`` is the stored container of a whole field."""
     origin, arguments = get_origin(annotation), get_args(annotation)
+    if origin is defaultdict:  # its record knows the factory
+        return _make_copier(GenericAlias(dict, arguments), thaw=thaw, whole=whole)
     if origin is None:
         is_record = getattr(annotation, "__record__", False)
         return _make_record_copier(annotation, thaw=thaw) if is_record else None
@@ -192,6 +196,9 @@ def _copy_network(old: Network[Any], each: Copy) -> Network[Any]:
 def _make_record_copier(cls: Any, *, thaw: bool) -> Copy | None:
     hints = written_hints_of(cls)
     copiers = {f.name: _make_copier(hints[f.name], thaw=thaw) for f in fields(cls)}
+    for name, factory in default_dicts_of(cls).items() if thaw else ():
+        steps: list[Copy] = [copiers[name] or _unchanged, partial(defaultdict, factory)]
+        copiers[name] = partial(_apply_all, steps)
     if (issubclass(cls, tuple) or cls.__dataclass_params__.frozen) and not any(copiers.values()):
         return None
 

@@ -7,7 +7,7 @@ from dataclasses import fields
 from functools import cache
 from itertools import chain
 from types import NoneType, UnionType
-from typing import Any, Union, get_args, get_origin
+from typing import Any, Final, Literal, Union, get_args, get_origin
 
 from .network import Network
 from .source import hints_of
@@ -42,6 +42,10 @@ def make_none_check(annotation: Any) -> Test:
             return x is None or any(wrong(getattr(x, name)) for name, wrong in named)
 
         return has_none
+    if origin is Literal:
+        return lambda x: x is None and None not in arguments
+    if origin is Final:
+        return make_none_check(arguments[0])
     if origin is None or not arguments:
         return _is_none
     if origin is tuple and arguments[-1] is not Ellipsis:

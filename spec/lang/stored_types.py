@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 import inspect
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
 from functools import reduce
@@ -76,7 +76,7 @@ def stored_type(annotation: Any, *, whole: bool = False) -> Any:
         return GenericAlias(frozenset, parts)
     if origin is Counter:
         return GenericAlias(frozenset, GenericAlias(tuple, (*parts, int)))
-    if origin in (dict, FrozenDict) or nested == "Map":
+    if origin in (dict, defaultdict, FrozenDict) or nested == "Map":
         return GenericAlias(frozenset, GenericAlias(tuple, parts))
     if parts == arguments:
         return annotation

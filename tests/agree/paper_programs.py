@@ -2,7 +2,8 @@
 
 ``python -m tests.agree.paper_programs FIRST END [ENGINE ...]`` compares them with plain Python, in
 the frame of :mod:`.operand_programs`. With the one engine ``handlers``, it generates handlers of a
-node instead, whose loops have effects and ties; with ``invariants``, those loops get invariants.
+node instead, whose loops have effects and ties; with ``invariants``, those loops get invariants;
+with ``idioms``, the handlers use unions, special methods and the standard library.
 ``<X>`` stands for any production of ``X``.
 """
 
@@ -217,14 +218,98 @@ GRAMMAR = {
     "SIGN": [">", ">=", "<"],
     "KEY": ["v.slot", "self.done"],
     "MIDDLE": ["len(xs) // 2", "-(len(xs) // 2 + 1)", "len(Id) // 2"],
+    # ------------------------------------------------------------------------------------ idioms
+    "IDIOM": [
+        "<FILLER>$x = <MIXED> if r.start else <MIXED>;self.u = x;<INSPECT>;@u: <UNION> = None",
+        "<FILLER>$self.u = <MIXED>;if r.start == 1:;\tself.u = <MIXED>;x = self.u;<INSPECT>;@u: <UNION> = None",
+        "d<ANNOTATED> = defaultdict(set);for v in r.votes:;\td[v.slot].add(v.value);<SETUSE>;<SETUSE>;self.last += 8 * len(d)",
+        "d = self.d;self.d[r.start].add(1);self.last = len(self.d[<SMALLINT>]);<SETUSE>;<RESET>;self.d[2] |= {3};@d: <DEFAULTING>",
+        "self.d[<SMALLINT>] += <SMALLINT>;self.last = self.d[<SMALLINT>] + 8 * len(self.d);<COUNTUSE>;@d: <COUNTING>",
+        "d = defaultdict(<NUMBERS>);d[<SMALLINT>] -= 1;self.last = d[<SMALLINT>] + 8 * len(d)",
+        "self.last = <POWER>",
+        "self.last = 1 if <SEQUENCES> else 0",
+        "self.last = <CHOSEN>",
+        "<RANKED>$a, b = B(r.start, 1), B(<SMALLINT>, len(r.votes));self.last = 1 if a <COMPARE> b else 0",
+        "@dataclass;class L:;\txs: list[int] = field(default_factory=list);\tdef __len__(self) -> int:;\t\treturn len(self.xs) + 1;\tdef __getitem__(self, i: int) -> int:;\t\treturn self.xs[i - 1];\tdef __contains__(self, x: int) -> bool:;\t\treturn x > len(self.xs)$self.l.xs.extend([7, 8]);self.last = <WRAPPED>;@l: L = <NEWLOG>",
+        "h = <HEAP>;heapq.heappush(h, <SMALLINT>);heapq.heappush(h, <SMALLINT>);self.last = heapq.heappop(h) + 4 * heapq.heappop(h);self.queue = h",
+        "self.queue = sorted(self.queue);bisect.<INSORT>(self.queue, <SMALLINT>);self.last = bisect.<BISECT>(self.queue, <SMALLINT>)",
+        "self.queue = list(<ITERATOR>)",
+        "for x in itertools.takewhile(lambda y: y > self.last, self.queue):;\tself.last += 1;\tself.output(x)",
+        "x = <SMALLINT>;def g(y):;\treturn y + x;self.last = self.apply(<GIVEN>, x);self.each(<GIVEN>);@def apply(self, f: typing.Callable[[int], int], x: int) -> int:;\treturn sum(f(y) for y in self.queue) + f(x);def each(self, f: typing.Callable[[int], int]) -> None:;\tfor x in self.queue:;\t\tself.done += 1;\t\tself.output(f(x));def twice(self, k: int) -> int:;\treturn 2 * k + self.done",
+        "self.emit(<SPREAD>);@def emit(self, k: int, *xs: int) -> None:;\tself.last = k + len(xs);\tfor x in xs:;\t\tself.output(x)",
+        "f = self.commit if <STOP> else self.output;self.done += 1;f(3);(self.output if r.start else self.commit)(<SMALLINT>)",
+        "<CHAINED>",
+        "for i, (a, b) in enumerate(zip(self.log, r.votes<STRICT>)):;\tif a != b:;\t\t<TRUNCATE>;\t\tself.last = a.ballot;\t\t<LEAVING>",
+        "k = <SMALLINT>;def f(y: int) -> None:;\tnonlocal k;\tif y == 1:;\t\tself.output(k);\t\treturn;\tk += y;def g(y: int):;\tfor v in r.votes:;\t\tif v.ballot > y:;\t\t\treturn <FOUND>;\treturn 5;f(r.start);f(<SMALLINT>);self.last = k + g(r.start)",
+        "match self.queue:;\tcase <STARRED>:;\t\trest.append(3);\t\tself.last = sum(rest)",
+        "xs = self.counts.values();self.last = max(xs);<BETWEEN>;self.done = sum(xs)",
+        "<BALLOT>;\tn: int;\tp: Id | None$a, b = B(r.start, self.me), B(<SMALLINT>, self.me if r.start else <PROPOSER>);self.last = 1 if a <COMPARE> b or B(0, None) <COMPARE> B(0, None) else 0",
+        "@dataclass;class S:;\tk: int = 1;\tacks: set[Id] = field(default_factory=set)$self.d[r.start].acks.add(self.me);s = self.d[<SMALLINT>];s.k += 1;self.last = self.d[<SMALLINT>].k + 8 * len(self.d);@d: dict[int, S] = defaultdict(S)",
+    ],
+    "BALLOT": ["class B(typing.NamedTuple):", "@dataclass(frozen=True, order=True);class B:"],
+    "PROPOSER": ["max(Id)", "None"],
+    "SMALLINT": ["0", "1", "2", "r.start", "len(r.votes)"],
+    "FILLER": ["class F(Enum):;\tJUNK = 1", "class F(Enum):;\tJUNK = 1;\tHOLE = 2"],
+    "UNION": ["Id | F | Vote | int | str | None", 'Vote | F | Id | typing.Literal[0, 1, 2, "no"] | None'],
+    "MIXED": ["F.JUNK", "F.JUNK", "self.me", "self.log[0]", "r.start", '"no"', "None"],
+    "INSPECT": [
+        "self.last = 1 if <ASKED> else 2 if <ASKED> else 3", "if isinstance(x, int):;\tself.last = x + 1;elif isinstance(x, Id):;\tself.send(x, 1)",
+        "match self.u:;\tcase F.JUNK:;\t\tself.last = 1;\tcase int() as k:;\t\tself.last = 5 + k;\tcase Id() | str():;\t\tself.last = 2;\tcase Vote(slot):;\t\tself.last = 10 + slot;\tcase _:;\t\tself.last = 3",
+        "if x is not F.JUNK and x is not None and not isinstance(x, (Id, int, str)):;\tself.last = x.ballot",
+    ],
+    "ASKED": ["x is F.JUNK", "x != F.JUNK", 'x == "no"', "x == 1", "x == self.me", "isinstance(x, F)", "x in (F.JUNK, None)", "x in {self.u}", "x is None", "x == self.u"],
+    "ANNOTATED": ["", ": defaultdict[int, set[int]]"],
+    "SETUSE": ["self.last += len(d[<SMALLINT>])", "if r.start in d and d[r.start]:;\tself.last += 1", "self.last += sum(len(d[k]) for k in d)", "d[<SMALLINT>] |= {5}", "if r.start and 1 in d[3]:;\tself.last += 2", "d.pop(0, None)", "self.last += sum(len(d[k]) for k in range(2))"],
+    "RESET": ["pass", "self.d.clear()", "self.d = defaultdict(set)", "self.d = {2: {1}}"],
+    "DEFAULTING": ["dict[int, set[int]] = defaultdict(set)", "defaultdict[int, set[int]] = field(default_factory=lambda: defaultdict(set))"],
+    "COUNTING": ["Counter[int] = Counter()", "Durable[Counter[int]] = field(default_factory=Counter)", "defaultdict[int, int] = defaultdict(int)"],
+    "COUNTUSE": ["pass", "self.d.clear()", "self.done = self.d.pop(1, 4)", "if 1 in self.d:;\tdel self.d[1]", "self.d[0] -= 1"],
+    "NUMBERS": ["int", "lambda: -1", "lambda: 2"],
+    "POWER": ["3 << <SMALLINT>", "(r.start - 7) >> <SMALLINT>", "3 ** <SMALLINT>", "min(5 * 2 ** <SMALLINT>, 12)", "(r.start - 3) ** 3", "(r.start > 0) * 3", "(4, 5, 6, 7)[<SMALLINT>]", "int((r.start > 0) <BITWISE> (len(r.votes) > 1))", "max(1, *self.queue, r.start)"],
+    "BITWISE": ["&", "|", "^"],
+    "SEQUENCES": ["self.queue <COMPARE> <OTHERLIST>", "<OTHERLIST> <COMPARE> self.queue", "tuple(self.queue) <COMPARE> (2, r.start)", "[(v.slot, v.ballot) for v in r.votes] <COMPARE> [(0, 1), (0, r.start)]"],
+    "OTHERLIST": ["[1, 2]", "[2]", "[]", "[2, r.start, 2]", "self.queue[:1]"],
+    "COMPARE": ["<", "<=", ">", ">="],
+    "CHOSEN": [
+        "max((min(q) for q in itertools.combinations(<POOL>, <SIZE>)), default=7)", "1 if any(all(x > 0 for x in q) for q in itertools.combinations(<POOL>, <SIZE>)) else 0",
+        "sum(sum(q) + 1 for q in itertools.combinations(<POOL>, <SIZE>))", "sum(sum(q) + 1 for q in itertools.product(<POOL>, repeat=r.start))",
+        "<EXTREME>(((v.ballot, v) for v in <UNORDERED>), default=(0, self.log[0]))[1].value", "sorted((v.ballot + 2 * v.slot, v) for v in self.log)[-1][1].value",
+    ],
+    "POOL": ["self.queue", "self.match.values()", "self.counts", "range(3)", "(0, 1)", "set(self.queue)"],
+    "SIZE": ["1", "3", "r.start + 1", "len(Id) // 2 + 1"],
+    "EXTREME": ["max", "min"],
+    "RANKED": ["<TOTAL>@dataclass(frozen=True);class B:;\tn: int;\tk: int;\tdef __lt__(self, other: <OTHER>) -> bool:;\t\treturn self.n < other.n;\tdef __str__(self) -> str:;\t\treturn str(self.n)"],
+    "TOTAL": ["", "@functools.total_ordering;"],
+    "OTHER": ['"B"', "object", "typing.Self"],
+    "WRAPPED": ["len(self.l)", "self.l[len(self.l) - 1]", "1 if 2 * r.start in self.l else 0"],
+    "NEWLOG": ["L()", "L([1])", "field(default_factory=L)"],
+    "HEAP": ["[]", "[0, 3, 1, 4, 5, 2]", "list(self.queue)", "[3, 2, 1]"],
+    "INSORT": ["insort", "insort_left"],
+    "BISECT": ["bisect", "bisect_left"],
+    "ITERATOR": [
+        "itertools.takewhile(lambda y: y > r.start, self.queue)", "itertools.dropwhile(lambda y: y > r.start, self.queue)", "itertools.islice(self.queue, <SMALLINT>)",
+        "itertools.islice(self.queue, <SMALLINT>, <BOUND>)", "itertools.accumulate(self.queue)", "dict.fromkeys(self.queue)", "[(a or 7) + (b or 9) for a, b in itertools.zip_longest(self.queue, [1, 2])]",
+        "heapq.nlargest(<SMALLINT>, self.queue, key=lambda y: y % 2)", "heapq.nsmallest(<SMALLINT>, self.queue, key=lambda y: -y)", "[next(reversed(self.queue), 4), next(iter(self.queue), 5)]",
+        "sorted({**self.counts, **{1: 4}, 2: 5, **{r.start: 6}}.values())", "r.start * [2]",
+    ],
+    "BOUND": ["2", "None"],
+    "GIVEN": ["lambda y: y + x", "lambda x: x + self.done", "self.twice", "g"],
+    "SPREAD": ["1", "r.start, 2", "1, 2, 3", "1, *self.queue"],
+    "CHAINED": ["self.pairs = self.other = ();@other: tuple[int, ...] = (1,)", "s = self.voters[r.start] = set();s.add(self.me)", "self.queue = xs = [1];xs.append(r.start)", "self.heard = self.other = frozenset();@other: frozenset[Id] = frozenset()"],
+    "STRICT": ["", "[:0] + tuple(self.log[::-1]), strict=True"],
+    "TRUNCATE": ["del self.log[i:]", "self.log.append(b)", "self.log.clear()"],
+    "LEAVING": ["break", "return", "continue", "if r.start:;\t\t\tbreak"],
+    "FOUND": ["v.value", "1"],
+    "STARRED": ["[2, *rest]", "[*rest, 1 | 2]", "[_, *rest, _]"],
+    "BETWEEN": ["pass", "self.counts[5] = 3", "self.counts = {1: 9}", "self.commit(1)"],
 }  # fmt: skip
 
 NODE = """
 import bisect, contextlib, functools, heapq, itertools, math, operator, statistics, typing
 import random
 from collections import Counter, defaultdict, deque
-from dataclasses import replace
-from enum import IntEnum
+from dataclasses import dataclass, field, replace
+from enum import Enum, IntEnum
 from ballotproof import *
 from ballotproof import Cluster, Node, loop_invariant
 class Id(TotalOrder): pass
@@ -306,12 +391,15 @@ def generate(seed: int, text: str = "<PROGRAM>") -> str:
 
 
 def write_node(program: str, *, has_invariants: bool = False) -> str:
-    """Return the file with a handler. Helpers follow it after ``@``. With ``has_invariants``, each
-    loop of the handler gets one that says what the loop leaves alone."""
-    handler, _, helper = program.replace(";", "\n").replace("\t", "    ").partition("@")
+    """Return the file with a handler. Helpers and fields follow it after ``@``, and declarations of
+    the module precede it before ``$``. With ``has_invariants``, each loop of the handler gets one
+    that says what the loop leaves alone."""
+    declarations, _, code = program.replace(";", "\n").replace("\t", "    ").rpartition("$")
+    handler, _, helper = code.partition("@")
     loops = len(re.findall(r"^ *(for|while) ", handler, re.MULTILINE)) if has_invariants else 0
     invariants = "".join(INVARIANT.format(x + 1) for x in range(loops))
     text = NODE.replace("MODELS =", f"{invariants}MODELS =")
+    text = text.replace("class N(", f"{declarations}\nclass N(") if declarations else text
     return text.replace("BODY", indent(handler, " " * 8) + indent(helper, " " * 4))
 
 
@@ -360,15 +448,20 @@ def _compare_formulas(model: Model, conditions: VerificationConditions) -> str:
     return said + ", but forgets a loop" * bool(encoder.evaluator.forgotten_loops)
 
 
-def check_handlers(seeds: Iterable[int], *, has_invariants: bool) -> Counter[str]:
+def check_handlers(
+    seeds: Iterable[int], start: str, *, has_invariants: bool = False
+) -> Counter[str]:
     """Count the outcomes of the different handlers that some seeds give."""
     outcomes = Counter[str]()
-    for program in dict.fromkeys(generate(x, "<HANDLER>") for x in seeds):
+    for program in dict.fromkeys(generate(x, start) for x in seeds):
         if has_invariants and not re.search(r"(^|;)\t*(for|while) ", program.partition("@")[0]):
             continue
         try:
             outcomes[check_handler(program, has_invariants=has_invariants)] += 1
         except Exception as error:  # go on, to find all of them
+            if getattr(error.__cause__, "is_stricter", False):
+                outcomes["left to Python"] += 1
+                continue
             outcomes[f"DIFFERS {program!r}: {error!r:.300}"] += 1
     return outcomes
 
@@ -377,7 +470,9 @@ if __name__ == "__main__":
     first, end, *engines = sys.argv[1:]
     seeds = range(int(first), int(end))
     if engines in (["handlers"], ["invariants"]):
-        counts = check_handlers(seeds, has_invariants=engines == ["invariants"])
+        counts = check_handlers(seeds, "<HANDLER>", has_invariants=engines == ["invariants"])
+    elif engines == ["idioms"]:
+        counts = check_handlers(seeds, "<IDIOM>")
     else:
         counts = check_programs(dict.fromkeys(map(generate, seeds)), engines or list(ENGINES))
     sys.stdout.writelines(f"{times} {outcome}\n" for outcome, times in sorted(counts.items()))

@@ -9,11 +9,13 @@ from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.clause_proofs import prove_clause
+from ballotproof.spec.lang.leniency import is_error_of_translation
 from benchmarks.checking.census import FORGOTTEN, list_refusals
 
 from ..model_check.induction.argument.drafts import run_here
 from .operand_programs import check_programs
 from .paper_programs import GRAMMAR, NODE, check_handler, generate, write_node
+from .two_engines import Disagreement
 
 DATA = Path(__file__).parents[1] / "data" / "as_python"
 ENGINES = ["interpreter", "inlined", "native", "step", "circuit", "first-order"]
@@ -42,6 +44,40 @@ def test_each_kind_of_handler_agrees(number):
 
 
 @pytest.mark.critical
+@pytest.mark.parametrize("number", range(len(GRAMMAR["IDIOM"])))
+def test_each_kind_of_idiom_agrees(number):
+    """The prover forgets what the loops of a heap and of ``takewhile`` do."""
+    seed = {3: 103, 8: 408}.get(number, number)
+    assert check_handler(generate(seed, GRAMMAR["IDIOM"][number])).startswith("agrees in")
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize(
+    "program",
+    [
+        "self.last = min(1 << (40 + r.start), 3)",
+        "d = defaultdict(set);d[0].add(1);self.last = sum(len(d[k]) for k in range(2)) + len(d)",
+        "self.last = bisect.bisect([2, 1, 3], r.start)",
+        "self.last = max([(1, Vote(0, 0, 0)), (2, Vote(0, 0, 1)), (1, Vote(0, 0, 2))])[0]",
+    ],
+    ids=["large shift", "missing key", "unsorted list", "tie"],
+)
+def test_an_error_that_python_does_not_have_is_left_to_python(program):
+    with pytest.raises(Disagreement) as raised:
+        check_handler(program)
+    assert is_error_of_translation(raised.value.__cause__)
+
+
+def test_a_refused_normal_form_is_blamed_for_its_own_fault(tmp_path):
+    program = (
+        "xs = (v for v in self.heard);self.log = sorted((v for v in xs), key=lambda v: v.slot)"
+    )
+    (file := tmp_path / "tied.py").write_text(write_node(program), encoding="utf-8")
+    (refusal,) = list_refusals(file)
+    assert refusal.cause.startswith("BP339 the result of sorted()")
+
+
+@pytest.mark.critical
 @pytest.mark.parametrize(
     "program",
     [
@@ -55,8 +91,19 @@ def test_each_kind_of_handler_agrees(number):
         "for p in list(self.match):;\tif len(self.match) > 1:;\t\tdel self.match[p]",
         "xs = [*self.match.values(), 1];self.last = xs[0]",
         "xs = list(self.match.values());ys = xs;xs.append(1);self.last = len(ys)",
+        "self.u = Level.LOW;self.last = 1 if self.u == -1 else 0;@u: Level | int = 0",
+        "self.d = {};self.last = self.d[1];@d: dict[int, int] = defaultdict(int)",
+        "d = defaultdict(int);self.counts = d",
+        "self.queue = self.other = [];@other: list[int] = []",
+        "for i, v in enumerate(self.log):;\tdel self.log[i:];\tif r.start:;\t\tbreak",
+        "xs = self.counts.values();self.last = max(xs);self.counts = {1: 9};self.done = sum(xs)",
+        "self.last = sum(1 for _ in itertools.product(self.queue, repeat=r.start))",
     ],
-    ids=["rank", "or", "alias", "counter", "live keys", "size", "position", "second name"],
+    ids=[
+        *("rank", "or", "alias", "counter", "live keys", "size", "position", "second name"),
+        *("equal numbers", "lost factory", "stored factory", "one list", "later round"),
+        *("replaced dict", "repeated factor"),
+    ],
 )
 def test_a_near_miss_is_not_translated(program):
     assert check_handler(program) == "refused"

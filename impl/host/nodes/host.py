@@ -92,7 +92,7 @@ def _refuse_unrestorable_defaults(code: NodeClass) -> None:
                 try:
                     require_restorable(make.value, kind, name)
                 except ValueError as error:
-                    if code.refusal is not None:
+                    if code.has_other_dicts or code.refusal is not None:
                         raise UsageError(f"{member_span(cls, name)}: {error}") from None
 
 
@@ -215,7 +215,10 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         return NodeFields(node, code.fields, code.durable, differ, distrusts_barrier=is_bypassed)
 
     def _needs_objects(self, found: Departure) -> bool:
-        """Whether ``check`` tells some values from their copies. In the language it never does."""
+        """Whether ``check`` tells some values from their copies. In the language it does so only
+        for a Counter or a defaultdict."""
+        if found and self.code.has_other_dicts:
+            return True
         if not found or (refusal := self.code.refusal) is None:
             return False
         return Departure.CLASS in found or not all(x.is_mistake for x in refusal.each)

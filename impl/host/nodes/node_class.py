@@ -5,13 +5,14 @@ from __future__ import annotations
 import hashlib
 import json
 import sys
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
 from dataclasses import replace
 from functools import cached_property, partial
 from types import ModuleType
-from typing import Any
+from typing import Any, get_origin
 
 from ....model_check.discovery.discover import find_models, import_target_module
 from ....model_check.discovery.model_overrides import Overrides, apply_overrides
@@ -20,11 +21,12 @@ from ....spec.lang.cluster import cluster_of
 from ....spec.lang.errors import SpecError, UsageError
 from ....spec.lang.model import Model, constants_of, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types, operation_types
+from ....spec.lang.nodes.default_dicts import default_dicts_of
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.nodes.extensions import find_extensions
 from ....spec.lang.nodes.roles import describe_roles, node_fields
 from ....spec.lang.nodes.variants import cluster_for, implying_node, variants_in
-from ....spec.lang.source import class_span
+from ....spec.lang.source import class_span, valid_hints_and_errors
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
 from .schema import (
@@ -202,6 +204,16 @@ class NodeClass:
         except SpecError as error:
             return error
         return None
+
+    @cached_property
+    def has_other_dicts(self) -> bool:
+        """Whether a field is a Counter or a defaultdict, which a plain dict cannot stand for."""
+        counts = (
+            get_origin(x) is Counter
+            for cls in self.classes
+            for x in valid_hints_and_errors(cls)[0].values()
+        )
+        return any(map(default_dicts_of, self.classes)) or any(counts)
 
     def _describe_layout(self) -> str:
         kinds = reachable_types([self.whole.message])

@@ -1,7 +1,7 @@
 """Refuse a call of a generator function whose result could be told from a list.
 
 :mod:`..normal_form.generators` makes that list. It means the same if it is read once, if nothing
-that it depends on changes meanwhile, and if it has no error after its reader has stopped.
+that it depends on changes while it is read, and if it has no error after its reader has stopped.
 """
 
 from __future__ import annotations

@@ -30,10 +30,12 @@ from .signature_inference import record_possible_sort
 
 __all__ = ["fit_to_local", "infer_from_assignment", "infer_from_insertions", "widen_local"]
 
+GROUPS: dict[str, Callable[[ir.Sort], ir.Sort]] = {"add": MutableSetSort, "append": ListSort}
+
 
 def widen_local(m: MethodContext, name: str, old: ir.Sort, new: ir.Sort) -> None:
     """Note the sort that a local needs for a further value. An annotation is never widened."""
-    joined = join_sorts(old, new)
+    joined = m.declared.annotations.join(old, new)
     if ir.is_subsort(new, old) or joined in (old, None) or name in m.parameters:
         return
     assert joined is not None
@@ -73,6 +75,16 @@ def infer_from_insertions(
             ) if name in m.untyped_locals:
                 with suppress(SpecError):
                     _infer_from_added_collection(m, name, sort_of(_as_collection(more)))
+                continue
+            case ast.Call(
+                ast.Attribute(ast.Call(ast.Attribute(ast.Name(name), "setdefault"), [key, _]), how),
+                [member],
+            ) if how in GROUPS and name in m.untyped_locals:
+                if m.method in m.declared.annotations.normal_forms:  # which may fold the loop
+                    with suppress(SpecError):
+                        group = GROUPS[how](sort_of(member))
+                        if not has_unknown_element_sort(group):
+                            _infer_from_inserted_elements(m, name, [sort_of(key), group])
                 continue
             case ast.Call(
                 ast.Attribute(ast.Name(name), "append" | "add" | "setdefault" | "get"), given

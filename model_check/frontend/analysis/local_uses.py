@@ -7,7 +7,14 @@ import inspect
 
 from ..context import MethodContext
 from ..diagnostics.error_recovery import nested_blocks, nodes_outside_nested_blocks
-from ..python_sorts import DequeSort, DictSort, ListSort, MutableSetSort, NonFieldSetSort
+from ..python_sorts import (
+    CounterSort,
+    DequeSort,
+    DictSort,
+    ListSort,
+    MutableSetSort,
+    NonFieldSetSort,
+)
 
 __all__ = [
     "METHODS",
@@ -30,6 +37,7 @@ METHODS: dict[type, tuple[str, ...]] = {
         "intersection_update",
     ),
     NonFieldSetSort: ("add", "discard"),
+    CounterSort: ("pop", "clear"),
     DictSort: ("pop", "setdefault", "clear", "update"),
 }
 MUTATING = frozenset().union(*METHODS.values())
@@ -70,7 +78,7 @@ def _find_binding_nodes(nodes: list[ast.AST], name: str) -> list[ast.AST]:
         for x in nodes
         if (isinstance(x, ast.Name) and x.id == name and not isinstance(x.ctx, ast.Load))
         or (isinstance(x, ast.arg) and x.arg == name)
-        or (isinstance(x, ast.MatchAs) and x.name == name)
+        or (isinstance(x, ast.MatchAs | ast.MatchStar) and x.name == name)
         if x not in updated
     ]
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from enum import Enum
 from typing import Any
 
 from ....spec.lang.errors import SpecError
@@ -15,9 +16,11 @@ from ..dispatch import translate_expression, translate_value_or_condition
 from ..scope import Scope, dotted_path
 
 __all__ = [
+    "is_in_union",
     "narrow_by_test",
     "narrow_if_true",
     "narrowable_path",
+    "sort_of_scalar_class",
     "split_by_classes",
     "split_isinstance_by_class",
 ]
@@ -59,16 +62,64 @@ def split_by_classes(
     parts = alternatives(named)
     if is_record_class(named) and not m.declared.annotations.is_extended(named):
         return None
-    if not all(is_record_class(x) or _is_role_sort(x) for x in parts):
-        return None
     translate, inner = m.declared.annotations.translate_value_type, strip_optional(sort)
+    listed = [ir.untag(x) for x in ir.record_alternatives(inner)] or [inner]
+
+    def is_told_apart(cls: Any) -> bool:
+        own = sort_of_scalar_class(m, cls)
+        return own is not None and (own in listed or is_in_union(m, own))
+
+    if not all(is_record_class(x) or _is_role_sort(x) or is_told_apart(x) for x in parts):
+        return None
     tested = [translate(x, m.error_factory(classes)) for x in parts]
     tested += [x for whole in tested for x in ir.record_alternatives(whole)]
-    if not isinstance(inner, ir.ElementSort | ir.RecordSort | ir.UnionSort):
+    if not isinstance(inner, ir.Taggable | ir.RecordSort | ir.UnionSort):
+        return None
+    if isinstance(inner, ir.EnumSort | ir.IntSort) and not (
+        is_in_union(m, inner) or inner in tested
+    ):
         return None
     options: list[ir.Sort] = [*ir.record_alternatives(inner)] or [inner]
     inside = [x for x in options if ir.untag(x) in tested]
     return inside, [x for x in options if x not in inside]
+
+
+def is_in_union(m: MethodContext, sort: ir.Sort) -> bool:
+    """Return whether some union lists this sort, which is not a record."""
+    return (
+        isinstance(sort, ir.Taggable) and ir.tag_element_sort(sort) in m.declared.annotations.tagged
+    )
+
+
+def sort_of_scalar_class(m: MethodContext, cls: Any) -> ir.Sort | None:
+    """Return the sort whose values are exactly the instances of a class that is not a record."""
+    known = m.declared.annotations
+    if cls is str:  # bytes have the same sort
+        has_bytes = bytes in (type(ir.string_for_enum_member(x)) for x in known.strings)
+        return None if has_bytes else known.string_sort()
+    if not isinstance(cls, type):
+        return None
+    if _is_role_sort(cls):
+        return known.elements.get(cls)
+    return ir.INT if cls is int else known.enums.get(cls)
+
+
+def _exclude_only_member(m: MethodContext, path: str, sort: ir.Sort | None, member: Enum) -> Facts:
+    """Narrow a union whose value is not this member, if its enumeration has no other."""
+    records = ir.record_alternatives(strip_optional(sort)) if sort else ()
+    own = m.declared.annotations.enums.get(type(member))
+    rest = tuple(x for x in records if ir.untag(x) != own)
+    if len(type(member)) > 1 or len(rest) in (0, len(records)):
+        return {}
+    kept = union_of_records(rest)
+    return {path: ir.OptionSort(kept) if isinstance(sort, ir.OptionSort) else kept}
+
+
+def _resolve_member(m: MethodContext, node: ast.expr, scope: Scope) -> Enum | None:
+    if isinstance(node, ast.Attribute) and (cls := m.resolve_class(node.value, scope)):
+        return cls.__members__.get(node.attr) if issubclass(cls, Enum) else None
+    value = m.resolve_object(node, scope)
+    return value if isinstance(value, Enum) else None
 
 
 def _is_role_sort(cls: Any) -> bool:
@@ -108,6 +159,13 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
             if scope.narrowed.get(path) == NOTHING:
                 return None if present else {}
             return {path: sort.of if present else NOTHING}
+        case ast.Compare(left, [op], [right]) if (
+            m.declared.annotations.tagged
+            and isinstance(op, ast.IsNot | ast.NotEq if truth else ast.Is | ast.Eq)
+            and (member := _resolve_member(m, right, scope)) is not None
+            and (path := narrowable_path(m, left)) is not None
+        ):
+            return _exclude_only_member(m, path, _try_infer_sort(m, left, scope), member)
         case ast.Name() | ast.Attribute() | ast.NamedExpr() if truth and (
             path := narrowable_path(m, test)
         ):

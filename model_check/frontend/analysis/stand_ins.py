@@ -28,6 +28,7 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.instantiation import Instantiation, instantiation_of
 from ....spec.lang.values import Sort, SubsetOf
 from ...ir import sorts as ir
+from ..python_sorts import CounterSort, has_counter
 
 __all__ = ["find_inexact_uses", "refuse_inexact_equality", "refuse_inexact_truth"]
 
@@ -161,7 +162,10 @@ def refuse_inexact_truth(m: _Method, sort: ir.Sort, node: ast.expr) -> None:
 
 
 def refuse_inexact_equality(m: _Method, a: ir.Sort, b: ir.Sort, node: ast.AST) -> None:
-    """Refuse to compare values whose stand-ins may be equal when they are not, or the reverse."""
+    """Refuse to compare values whose stand-ins may be equal when they are not, or the reverse.
+    That is also so for a node with a Counter, whose ``==`` ignores the counts of 0."""
+    if not isinstance(a, CounterSort) and has_counter(a):
+        raise m.unsupported_error(node, "comparing nodes with a Counter", "compare their fields")
     if (found := _stand_ins_in(m)) is None:
         return
     left, right = (list(_classes_in(m, x, nested=True)) for x in (a, b))

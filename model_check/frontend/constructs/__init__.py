@@ -15,6 +15,7 @@ from . import (
     operators,
     ordering,
     patterns,
+    selections,
     side_effects,
 )
 
@@ -33,5 +34,6 @@ __all__ = [
     "operators",
     "ordering",
     "patterns",
+    "selections",
     "side_effects",
 ]  # fmt: skip

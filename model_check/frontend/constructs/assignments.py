@@ -68,7 +68,7 @@ def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> li
     if len(node.targets) == 1:
         return _assign_to_target(m, node.targets[0], node.value, scope, node)
     value, result = node.value, list[n.Stmt]()
-    if not isinstance(value, ast.Constant):
+    if not isinstance(value, ast.Constant) and not _is_empty_value(m, value, scope):
         e = translate_expression(m, value, scope)
         is_object = (
             mutable_part_sorts(e.sort) or m.mutable_field_kind(e) or is_mutable_set(value, scope)
@@ -84,6 +84,17 @@ def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> li
         kept = fresh_variable(scope, "value", e.sort, m.span(value))
         value, result = m.wrap_ir_in_ast_node(kept, value), [n.Let(kept.name, e, span=kept.span)]
     return result + [s for x in node.targets for s in _assign_to_target(m, x, value, scope, node)]
+
+
+def _is_empty_value(m: MethodContext, node: ast.expr, scope: Scope) -> bool:
+    """Return whether this is an empty tuple or frozenset, whose type each target may choose."""
+    match node:
+        case ast.Call(f, [], []):
+            return any(m.resolve_object(f, scope) is x for x in (frozenset, tuple))
+        case ast.Name() if node.id not in scope.locals:
+            return type(value := m.lookup_global(node.id)) in (frozenset, tuple) and not value
+        case _:
+            return isinstance(node, ast.Tuple) and not node.elts
 
 
 @register_statement(ast.AnnAssign)
@@ -108,7 +119,7 @@ def translate_augmented_assignment(
 ) -> list[n.Stmt]:
     """Translate ``x += 1`` as ``x = x + 1``."""
     sign = SIGNS[type(node.op)]
-    arithmetic = ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod
+    arithmetic = ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod | ast.LShift | ast.RShift
     if not isinstance(node.op, arithmetic | ast.BitOr | ast.BitAnd | ast.BitXor):
         raise m.make_error(Diagnostic.AUGMENTED, node, operator=sign)
     value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)

@@ -44,6 +44,7 @@ from .collections import (
 from .names import make_set_of_whole_sort
 from .ordering import list_comparable_parts, translate_min_max_by_key
 from .pair_quantifiers import translate_pair_quantifier
+from .record_operators import translate_own_operator
 
 __all__ = ["translate_as_set"]
 
@@ -152,6 +153,8 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
         case _:
             pass
     e = unwrap_with_none_check(translate_expression(m, argument, scope))
+    if own := translate_own_operator(m, "__len__", argument, [], scope):
+        return own
     if isinstance(e.sort, ir.SubsetSort):
         e = n.SubsetMembers(e, ir.SetSort(e.sort.of), span=e.span)
     if isinstance(sort := e.sort, ir.TupleSort):

@@ -37,6 +37,7 @@ from ..coercion import (
     element_sort_of,
     int_literal,
     strip_optional,
+    try_coerce,
     unwrap_with_none_check,
 )
 from ..constants import translate_initial_value, translate_python_constant
@@ -246,6 +247,15 @@ def _default_field_values(
         )
         if isinstance(made, CopyOf) and its is not None:
             value = translate_initial_value(m, made.value, its, at)
+        is_counter = made is Counter or (isinstance(made, CopyOf) and _is_new_counter(made.value))
+        if (is_counter and type(its) is CounterSort) or (
+            f.name in m.declared.annotations.default_dicts[cls] and type(its) is DictSort
+        ):
+            value = n.SetOf((), its, span=at)
+        if is_record_class(made) and its is not None:
+            empty_call = ast.copy_location(ast.Call(node.func, [], []), node)
+            with suppress(SpecError):
+                value = try_coerce(_translate_record_constructor(m, made, empty_call, scope), its)
         if isinstance(made, OverSort) and its is not None:
             value = _translate_default_over_sort(m, made, strip_optional(its), scope, at)
         kind = next(
@@ -287,6 +297,10 @@ def _default_field_values(
                 error.is_mistake = False
                 raise error
             raise m.unsupported_error(node, f"the default of {cls.__name__}.{f.name}", advice)
+
+
+def _is_new_counter(value: object) -> bool:
+    return type(value) is Counter and not value
 
 
 def _translate_default_over_sort(

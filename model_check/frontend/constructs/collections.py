@@ -52,6 +52,7 @@ from ..python_sorts import (
     DictSort,
     ListSort,
     UnorderedListSort,
+    mutable_part_sorts,
     reinterpret_as_sort,
 )
 from ..roles import select_field_of_role
@@ -59,6 +60,7 @@ from ..scope import LocalBinding, Scope
 from ..strict_evaluation import force_evaluation
 from .names import make_set_of_whole_sort
 from .networks import make_deliverable_messages_expr, resolve_network_field
+from .record_operators import translate_own_operator
 
 __all__ = [
     "bind_loop_target",
@@ -164,6 +166,14 @@ def translate_subscript(
 ) -> n.Expr:
     span, node = m.span(node), select_field_of_role(m, node, scope)
     of = unwrap_with_none_check(translate_expression(m, node.value, scope))
+    if (
+        isinstance(node.value, ast.Attribute)
+        and m.method not in m.declared.annotations.normal_forms
+    ):
+        if any(node.value.attr in x for x in m.declared.annotations.default_dicts.values()):
+            raise m.unsupported_error(node, "this read of a defaultdict", "write `.get(k, ...)`")
+    if own := translate_own_operator(m, "__getitem__", node.value, [node.slice], scope):
+        return own
     match of.sort, node.slice:
         case ir.SeqSort(of=sort), ast.Slice(None, None, ast.expr() as step) if (
             negative_literal(step) == 1 and sort != NEVER and not isinstance(of.sort, DequeSort)
@@ -185,6 +195,11 @@ def translate_subscript(
             if isinstance(of.sort, ir.TupleSort):
                 return n.TupleItem(of, i, of.sort.items[i], span=span)
             return (tuple_items(of) or ())[i]
+        case ir.TupleSort(items=[first, *rest]), index if all(x == first for x in rest) and not (
+            isinstance(getattr(index, "operand", index), ast.Constant) or mutable_part_sorts(first)
+        ):
+            of = m.coerce(of, ir.SeqSort(first), node)
+            return n.SeqItem(of, translate_index(m, of, index, scope), first, span=span)
         case ir.TupleSort(items=items), part:
             text, last = ast.unparse(part), len(items) - 1
             raise m.make_error(Diagnostic.TUPLE_INDEX, part, type=of.sort, index=text, last=last)

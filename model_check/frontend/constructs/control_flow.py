@@ -11,6 +11,7 @@ from dataclasses import replace
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import ErrorCollector, Span, SpecError
 from ....spec.lang.instrumentation import MAX_ITERATIONS
+from ....spec.lang.nodes.description import is_cluster
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.blame import blame_for_loop
@@ -62,7 +63,15 @@ from .pair_quantifiers import ignores_order_within_pair, translate_unordered_com
 
 __all__ = ["merge_branch_scopes"]
 
-NODE_ERRORS = [AssertionError, NotImplementedError, RuntimeError, TypeError, ValueError]
+NODE_ERRORS = [
+    AssertionError,
+    Exception,
+    KeyError,
+    NotImplementedError,
+    RuntimeError,
+    TypeError,
+    ValueError,
+]
 """What a handler may raise where it should never get."""
 
 
@@ -277,9 +286,13 @@ def translate_raise(m: MethodContext, node: ast.Raise, scope: Scope) -> list[n.S
     """Translate ``raise AssertionError``, which is a run-time error like a failed ``assert``."""
     match node:
         case ast.Raise(
-            ast.Call(cls, [] | [ast.Constant() | ast.JoinedStr()], []) | (ast.Name() as cls), None
+            ast.Call(cls, [] | [ast.Constant() | ast.JoinedStr() | ast.Name()], [])
+            | (ast.Name() as cls),
+            None,
         ) if m.resolve_object(cls, scope) in (
-            NODE_ERRORS if m.is_node_method else [AssertionError]
+            NODE_ERRORS
+            if is_cluster(m.declared.protocol) and not m.callee.is_method
+            else [AssertionError]
         ):
             at = m.span(node)
             if m.result is not None:
@@ -361,7 +374,8 @@ def _assigned_names(body: list[ast.stmt]) -> set[str]:
 
 def _pattern_capture_names(nodes: Iterable[ast.AST]) -> set[str]:
     """Return the names that patterns bind."""
-    return {x.name for s in nodes for x in ast.walk(s) if isinstance(x, ast.MatchAs) and x.name}
+    parts = (x for s in nodes for x in ast.walk(s))
+    return {x.name for x in parts if isinstance(x, ast.MatchAs | ast.MatchStar) and x.name}
 
 
 def _guarded_case_capture_names(body: list[ast.stmt]) -> set[str]:

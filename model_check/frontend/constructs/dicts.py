@@ -313,7 +313,7 @@ def translate_dict_get(m: MethodContext, entries: n.Expr, node: ast.Call, scope:
     if _is_empty_display(other) and _is_only_searched(m.node, node):  # then its class is immaterial
         if type(value) in (ListSort, MutableSetSort, ir.SeqSort, ir.SetSort):
             default = (n.Seq if isinstance(value, ir.SeqSort) else n.SetOf)((), value, span=at)
-    sort = join_sorts(value, default.sort) or value
+    sort = m.declared.annotations.join(value, default.sort) or value
     found = m.coerce(make_dict_lookup(m, entries, key, scope, at), sort, node)
     return make_let_expression(
         scope, m.coerce(default, sort, other), lambda x: n.If(test, found, x, sort, span=at)

@@ -15,6 +15,7 @@ from ...ir.walk import map_children
 from ..analysis.stand_ins import refuse_inexact_equality
 from ..builders import (
     fresh_variable,
+    make_assertion,
     make_generator,
     make_int_literal,
     make_left_fold,
@@ -61,6 +62,7 @@ __all__ = [
     "translate_iterable_to_list",
     "translate_ordered_iterable",
     "translate_padded",
+    "translate_pairs_of_sequence",
     "unordered_combinations_error",
 ]
 
@@ -337,14 +339,20 @@ def translate_enumerate(
 @register_iterator_function(zip)
 def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> TranslatedIterable:
     match node.keywords:
-        case [] | [ast.keyword("strict", ast.Constant(False))] if len(node.args) > 1:
+        case [] | [ast.keyword("strict", ast.Constant(bool()))] if len(node.args) > 1:
             parts = [_translate_to_length_and_lookup(m, x, scope, keep) for x in node.args]
         case _:
-            advice = "give it two or more sequences, and compare their lengths separately"
+            advice = "give it two or more sequences"
             raise m.unsupported_error(node, "this call of zip()", advice)
     length = parts[0][0]
     for other, _ in parts[1:]:
         length = n.Min(length, other, ir.INT, span=m.span(node))
+    if any(ast.unparse(x.value) == "True" for x in node.keywords):
+        m.note_stricter()  # Python tests the lengths only when it comes to the end of one
+        at = m.span(node)
+        same = tuple(n.Eq(parts[0][0], x, span=at) for x, _ in parts[1:])
+        check = make_assertion(scope, n.And(same, span=at) if same[1:] else same[0], at)
+        length = n.LetIn(check.name, check.value, length, ir.INT, span=at)
     return make_indexed_iterable(
         length, lambda i: make_tuple(*(element(i) for _, element in parts))
     )
@@ -385,14 +393,11 @@ def translate_stepped_range(
     return make_indexed_iterable(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
 
 
-@register_iterator_function(itertools.combinations)
-def translate_combinations(
-    m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
+def translate_pairs_of_sequence(
+    m: MethodContext, node: ast.Call, scope: Scope
 ) -> TranslatedIterable:
-    """Translate the pairs of a sequence. For those of a set, see :mod:`.pair_quantifiers`."""
-    source, size = m.expect_arguments(node, 2, "combinations")
-    if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
-        raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
+    """Translate ``combinations(xs, 2)``. For the pairs of a set, see :mod:`.pair_quantifiers`."""
+    source = node.args[0]
     if not m.is_ordered(translate_iteration_source(m, source, scope).domain):
         raise unordered_combinations_error(m, node)
     (length, element), at = (
@@ -443,7 +448,7 @@ def translate_next(
     at, sort = m.span(node), value.sort
     default = translate_immutable_value(m, other[0], scope) if other else None
     if default is not None:
-        sort = join_sorts(sort, default.sort) or sort
+        sort = m.declared.annotations.join(sort, default.sort) or sort
     if has_unknown_element_sort(sort):
         raise m.make_error(Diagnostic.NOT_ITERABLE, source, type=sort)
     boxed = wrap_in_option(value)

@@ -76,7 +76,15 @@ def note_stores_at_own_key(
     m: MethodContext, node: ast.For, found: TranslatedIterable, before: list[n.Stmt]
 ) -> None:
     """Note the statements ``xs[k] = ...`` of a loop over the keys or indices ``k`` of ``xs``. They
-    replace an element that the loop has already read, and so do not change what it visits."""
+    replace an element that the loop has already read, and so do not change what it visits. Nor
+    does a change after which the loop is left."""
+    holders: list[Span | str] = [
+        m.span(node.iter),
+        *(x.name for x in before if isinstance(x, n.Let)),
+    ]
+    last = (y for x in _list_last_statements(node.body) for y in ast.walk(x))
+    places = [m.span(x) for x in last if isinstance(x, ast.Name | ast.Attribute)]
+    m.declared.stores_at_own_key.update((x, y) for x in places for y in holders)
     match node.target, node.iter:
         case ast.Tuple([ast.Name(key), _]), (
             ast.Call(ast.Name("enumerate"), [of], []) | ast.Call(ast.Attribute(of, "items"), [], [])
@@ -91,14 +99,19 @@ def note_stores_at_own_key(
     parts = [x for s in node.body for x in ast.walk(s)]
     if any(isinstance(x, ast.Name) and x.id == key and type(x.ctx) is ast.Store for x in parts):
         return
-    holders: list[Span | str] = [
-        m.span(node.iter),
-        *(x.name for x in before if isinstance(x, n.Let)),
-    ]
     for x in parts:
         if isinstance(x, ast.Subscript) and type(x.ctx) is ast.Store:
             if (ast.unparse(x.value), ast.unparse(x.slice)) == (ast.unparse(of), key):
                 m.declared.stores_at_own_key.update((m.span(x.value), y) for y in holders)
+
+
+def _list_last_statements(block: list[ast.stmt]) -> list[ast.stmt]:
+    """Return the statements of a loop's body after which no other round begins."""
+    has_continue = any(isinstance(x, ast.Continue) for s in block for x in ast.walk(s))
+    if block and isinstance(block[-1], ast.Break | ast.Return) and not has_continue:
+        return block
+    branches = (x for s in block if isinstance(s, ast.If) for x in (s.body, s.orelse))
+    return [x for branch in branches for x in _list_last_statements(branch)]
 
 
 def refuse_changed_containers(

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import ast
+from collections import defaultdict
+from functools import partial
 
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
@@ -45,6 +47,7 @@ from ..places import (
     split_place_into_root_and_path,
 )
 from ..python_sorts import (
+    CounterSort,
     DequeSort,
     DictSort,
     ListSort,
@@ -412,7 +415,7 @@ def translate_item_or_attribute_assignment(
     if isinstance(target, ast.Attribute):
         if not isinstance(sort, MutableRecordSort) or (wanted := sort.field(target.attr)) is None:
             return None
-        x = c.translate_stored_value(value, wanted)
+        x = c.translate_stored_value(_as_plain_dict(m, sort, target, value, scope), wanted)
         new = replace_record_field(of, target.attr, x, at)
         if len(sort.fields) == 1:  # the object is still evaluated
             new = make_let_expression(scope, of, lambda _: new)
@@ -443,6 +446,24 @@ def translate_item_or_attribute_assignment(
     return c.assign_new_value(new, x, replaces=ELEMENT)
 
 
+def _as_plain_dict(
+    m: MethodContext, record: ir.Sort, target: ast.Attribute, value: ast.expr, scope: Scope
+) -> ast.expr:
+    """Return the value for a field. One that is a defaultdict must stay one, with its factory."""
+    known = m.declared.annotations
+    fields = known.default_dicts.get(known.python_class_of_sort(record) or object, {})
+    if (factory := fields.get(target.attr)) is None:
+        return value
+    if isinstance(value, ast.Call) and not value.keywords:
+        if [m.resolve_object(x, scope) for x in (value.func, *value.args)] == [
+            defaultdict,
+            factory,
+        ]:
+            return ast.copy_location(ast.Dict([], []), value)
+    advice = f"assign `defaultdict({factory.__name__})`, and then call `.update(...)`"
+    raise m.unsupported_error(value, "this value for a defaultdict", advice)
+
+
 def _translate_slice_range(c: _MutationBuilder, node: ast.Subscript) -> tuple[n.Expr, n.Expr]:
     """Return where the part of a list that a slice selects begins and ends."""
     low, high = translate_slice_bounds(c.m, c.of, node, c.scope)
@@ -470,6 +491,12 @@ def translate_del(m: MethodContext, node: ast.Delete, scope: Scope) -> list[n.St
             )
         elif isinstance(of.sort, ListSort):
             result += c.translate_removal_at_index(translate_index(m, of, target.slice, scope))[0]
+        elif isinstance(of.sort, CounterSort) and not is_slice:  # the key may be missing
+            key = translate_map_key(m, target.slice, of.sort, scope)
+            rest = make_let_expression(
+                scope, key, partial(make_dict_without_key, of, scope=scope, at=c.at)
+            )
+            result += c.assign_new_value(rest, replaces=ELEMENT)
         elif type(of.sort) is DictSort and not of.sort.is_map and not is_slice:
             result += _translate_key_removal(c, translate_map_key(m, target.slice, of.sort, scope))[
                 0

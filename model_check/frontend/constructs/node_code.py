@@ -13,10 +13,11 @@ from ...ir import nodes as n
 from ..context import Callee, MethodContext, getattr_static
 from ..dispatch import translate_expression
 from ..functions import match_arguments
-from ..python_sorts import mutable_part_sorts
+from ..python_sorts import CounterSort, mutable_part_sorts
 from ..roles import may_arrive
 from ..scope import Scope
 from .containers import translate_deep_copy
+from .dicts import make_dict_or_set_copy
 
 __all__ = ["is_node_method", "recovery_as_constructor", "translate_node_method"]
 
@@ -83,7 +84,9 @@ def recovery_as_constructor(
     kept = []
     for name in ("me", *durable_fields(cls)):
         field: ast.expr = ast.copy_location(ast.Attribute(node, name, ast.Load()), node)
-        if mutable_part_sorts(translate_expression(m, field, scope).sort):
+        if isinstance((e := translate_expression(m, field, scope)).sort, CounterSort):
+            field = m.wrap_ir_in_ast_node(make_dict_or_set_copy(e), node)
+        elif mutable_part_sorts(e.sort):
             copying = ast.copy_location(ast.Call(call.func, [field], []), call)
             field = m.wrap_ir_in_ast_node(translate_deep_copy(m, copying, scope), node)
         kept.append(ast.keyword(name, field))

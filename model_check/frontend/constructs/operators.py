@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable
 from enum import Enum
+from functools import partial
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
@@ -70,7 +71,13 @@ from .dicts import translate_key_membership
 from .division import clear_denominator
 from .lists import concatenate_unordered_lists
 from .networks import make_receivable_test, resolve_network_field
-from .ordering import make_lexicographic_comparison
+from .ordering import (
+    make_comparison_with_none,
+    make_lexicographic_comparison,
+    make_sequence_comparison,
+)
+from .powers import translate_power
+from .record_operators import translate_own_comparison, translate_own_operator
 
 __all__ = ["SIGNS", "make_equality_test", "make_is_none_test"]
 
@@ -136,7 +143,8 @@ def _choose_first_true_operand(
     sort: ir.Sort | None = result.sort
     for e in first:
         is_optional = isinstance(e.sort, ir.OptionSort)
-        sort = join_sorts(sort, strip_optional(e.sort)) if sort and is_optional else None
+        join = m.declared.annotations.join
+        sort = join(sort, strip_optional(e.sort)) if sort and is_optional else None
     if sort is None or mutable_part_sorts(sort):
         return None
     inner = strip_optional(sort)
@@ -191,7 +199,8 @@ def translate_conditional(
             )
             m.used_as_value.update(x.name for x in parts if isinstance(x, n.Var))
     then, orelse = parts[0], parts[-1]  # the same, if the other is never evaluated
-    sort = join_sorts(then.sort, orelse.sort) or _common_sequence_sort(then, orelse)
+    sort = m.declared.annotations.join(then.sort, orelse.sort)
+    sort = sort or _common_sequence_sort(then, orelse)
     if sort is None:
         raise m.make_error(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)
@@ -239,6 +248,8 @@ def _translate_comparison(
             is_unique = sort == ir.BOOL or (
                 isinstance(sort, ir.EnumSort) and sort.name != ir.STRINGS
             )
+            if isinstance(sort, ir.UnionSort) and isinstance(b.sort, ir.EnumSort):
+                is_unique = b.sort.name != ir.STRINGS
             if not is_unique:  # only of these is there one object for each value
                 raise m.make_error(Diagnostic.IS_NOT_NONE, node)
             test = make_equality_test(m, a, b, node)
@@ -273,11 +284,18 @@ def _translate_order_comparison(
         )
     else:
         a, b = unwrap_optional(a), unwrap_optional(b)
-        if isinstance(a.sort, ir.TupleSort | ir.RecordSort | ir.EnumSort):
+        if test := translate_own_comparison(m, op, a, b, node, scope):
+            return test
+        if isinstance(a.sort, ir.TupleSort | ir.RecordSort | ir.EnumSort | ir.SeqSort):
             low, high = (b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)
             strict = isinstance(op, ast.Lt | ast.Gt)
-            if test := make_lexicographic_comparison(m, low, high, scope, strict=strict):
-                return test
+            for compare in (
+                make_lexicographic_comparison,
+                make_comparison_with_none,
+                make_sequence_comparison,
+            ):
+                if test := compare(m, low, high, scope, strict=strict):
+                    return test
         if a.sort != b.sort or not is_ordered(a.sort):
             raise m.no_ordering_error(node, m.show_type(a), m.show_type(b))
         make = n.Lt if isinstance(op, ast.Lt | ast.Gt) else n.Le
@@ -328,7 +346,7 @@ def make_equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) ->
         raise m.unsupported_error(node, "comparing a Counter", "compare its counts")
     if not any(isinstance(x.sort, ir.OptionSort) for x in (a, b)):
         a, b = _retype_set_as_frozenset(a), _retype_set_as_frozenset(b)
-    sort = join_sorts(a.sort, b.sort)
+    sort = m.declared.annotations.join(a.sort, b.sort)
     for x, y in ((a, b), (b, a)):  # a tuple literal compared with a sequence
         if sort is None and isinstance(x.sort, ir.SeqSort) and isinstance(y, n.Tuple):
             sort = _common_sequence_sort(x, y) or x.sort
@@ -397,6 +415,8 @@ def _translate_membership(
     network = resolve_network_field(m, right, scope)
     written = isinstance(right, ast.Tuple) and right.elts
     collection: n.Expr
+    if own := translate_own_operator(m, "__contains__", right, [e], scope):
+        return make_truthiness_test(m, own, right)
     if written:
         collection = translate_set_elements(m, right, written, scope)
     elif (iteration := translate_iteration_source(m, right, scope)).keys_of is not None:
@@ -405,6 +425,8 @@ def _translate_membership(
         collection = iteration_to_collection(m, iteration, scope)
         _refuse_unhashable(m, e, right, iteration, node)
     element = element_sort_of(collection)
+    if isinstance(e, n.Tuple) and type(element) is ir.SeqSort:
+        e = try_coerce(e, element) or e
     refuse_inexact_equality(m, e.sort, element, node)
     none = isinstance(e, n.Literal) and e.value is None
     if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
@@ -479,33 +501,32 @@ def translate_binary_operator(
     b = m.require_immutable_operand(translate_expression(m, node.right, scope), node.right, sign)
     if type(a.sort) is ir.SeqSort and isinstance(node.right, ast.List | ast.ListComp):
         raise m.make_error(Diagnostic.LIST_DISPLAY, node.right)
-    if isinstance(a, n.Seq) and isinstance(node.op, ast.Mult) and b.sort == ir.INT and a.items:
-        return _translate_sequence_repetition(m, a, b, node, scope)
+    for items, count in ((a, b), (b, a)) if isinstance(node.op, ast.Mult) else ():
+        if isinstance(items, n.Seq) and count.sort == ir.INT and items.items:
+            if expect is not None and has_unknown_element_sort(items.sort):
+                items = try_coerce(items, strip_optional(expect)) or items  # noqa: PLW2901
+            assert isinstance(items, n.Seq)
+            return _translate_sequence_repetition(m, items, count, node, scope)
     if isinstance(node.op, ast.Add) and (joined := concatenate_unordered_lists(m, a, b, scope)):
         return joined
-    if isinstance(node.op, ast.LShift) and (shifted := _translate_shift(a, b, m.span(node))):
-        return shifted
+    if power := translate_power(m, node, a, b, scope):
+        return power
     if isinstance(node.op, ast.BitOr) and is_dict_of_values(a.sort) and a.sort == b.sort:
         return make_dict_union(m, a, b, scope, m.span(node))
     if isinstance(a.sort, MutableSetSort):  # the result is a new set
         result = _make_binary_operation_node(m, node, _retype_set_as_frozenset(a), b, None)
         return reinterpret_as_sort(result, MutableSetSort(element_sort_of(result)))
-    if isinstance(node.op, ast.Add | ast.Sub) and {a.sort, b.sort} == {ir.INT, ir.BOOL}:
+    if a.sort == b.sort == ir.BOOL and isinstance(node.op, ast.BitAnd | ast.BitOr | ast.BitXor):
+        return make_let_expression(scope, b, partial(_combine_bools, node.op, a, at=m.span(node)))
+    if isinstance(node.op, ast.Add | ast.Sub | ast.Mult) and {a.sort, b.sort} == {ir.INT, ir.BOOL}:
         a, b = (bool_to_int(x) if x.sort == ir.BOOL else x for x in (a, b))
     return _make_binary_operation_node(m, node, a, b, expect)
 
 
-def _translate_shift(a: n.Expr, count: n.Expr, at: Span) -> n.Expr | None:
-    """Translate an exponential back-off, ``a << min(i, 6)``, to a lookup in a table of multiples,
-    which is linear. A negative count is an error in both. Return None for any other shift."""
-    if not (isinstance(count, n.Min) and a.sort == count.sort == ir.INT):
-        return None
-    for limit in (count.left, count.right):
-        if isinstance(limit, n.Literal) and limit.value is not None and 0 <= limit.value <= 30:
-            powers = (make_int_literal(1 << k, at) for k in range(limit.value + 1))
-            table = n.Seq(tuple(n.Mul(a, x, span=at) for x in powers), ir.SeqSort(ir.INT), span=at)
-            return n.SeqItem(table, count, ir.INT, span=at)
-    return None
+def _combine_bools(op: ast.operator, a: n.Expr, b: n.Expr, at: Span) -> n.Expr:
+    if isinstance(op, ast.BitXor):
+        return n.Not(n.Eq(a, b, span=at), span=at)
+    return (n.And if isinstance(op, ast.BitAnd) else n.Or)((a, b), span=at)
 
 
 def _translate_sequence_repetition(

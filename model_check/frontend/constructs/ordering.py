@@ -8,6 +8,9 @@ from dataclasses import replace
 from enum import IntEnum
 
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.node import node_types
+from ....spec.lang.nodes.description import is_cluster, roles_of
+from ....spec.lang.source import text_of
 from ....spec.lang.ties import is_keyed_call, source_of_sorted, tie_choices
 from ...ir import nodes as n
 from ...ir import sorts as ir
@@ -16,6 +19,7 @@ from ..analysis.unordered_sources import is_unordered_in_node
 from ..builders import (
     fresh_variable,
     make_assertion,
+    make_bool_literal,
     make_generator,
     make_int_literal,
     make_left_fold,
@@ -25,7 +29,7 @@ from ..builders import (
     unwrap_from_option,
     wrap_in_option,
 )  # fmt: skip
-from ..coercion import join_sorts, make_nonempty_test, unwrap_with_none_check
+from ..coercion import make_nonempty_test, try_coerce, unwrap_with_none_check
 from ..context import MethodContext
 from ..diagnostics.special_methods import has_generated_order
 from ..dispatch import register_builtin, translate_expression, translate_immutable_value
@@ -38,7 +42,9 @@ from .names import make_value_of_member
 __all__ = [
     "build_insertion_sort",
     "list_comparable_parts",
+    "make_comparison_with_none",
     "make_lexicographic_comparison",
+    "make_sequence_comparison",
     "split_key_function",
     "translate_min_max_by_key",
     "translate_nondeterministic_tie_break",
@@ -88,6 +94,102 @@ def make_lexicographic_comparison(
     return make_let_expression(
         scope, a, lambda x: make_let_expression(scope, b, lambda y: compare(x, y))
     )
+
+
+def make_comparison_with_none(
+    m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, *, strict: bool
+) -> n.Expr | None:
+    """Build ``a < b``, or ``a <= b``, for tuples or records whose last item may be None, such as a
+    ballot without a proposer. It is an error if that None decides. Return None for other values."""
+    cls, at = m.declared.annotations.python_class_of_sort(a.sort), a.span
+
+    def split(e: n.Expr) -> tuple[n.Expr, ...]:
+        if isinstance(e.sort, ir.RecordSort) and has_generated_order(cls):
+            return tuple(n.Attr(e, name, x, span=at) for name, x in e.sort.fields)
+        return tuple_items(e) or ()
+
+    match split(a) if a.sort == b.sort else ():
+        case [*first, last] if first and isinstance(last.sort, ir.OptionSort):
+            if not ir.is_ordered(last.sort.of) or not list_comparable_parts(m, make_tuple(*first)):
+                return None
+        case _:
+            return None
+
+    def compare(x: n.Expr, y: n.Expr) -> n.Expr:
+        (*xs, p), (*ys, q) = split(x), split(y)
+        left, right = make_tuple(*xs), make_tuple(*ys)
+        by_first = make_lexicographic_comparison(m, left, right, scope, strict=True)
+        assert by_first is not None
+        is_less = n.Lt(unwrap_with_none_check(p), unwrap_with_none_check(q), span=at)
+        by_last = n.If(
+            n.Eq(p, q, span=at), make_bool_literal(not strict, at), is_less, ir.BOOL, span=at
+        )
+        return n.If(n.Eq(left, right, span=at), by_last, by_first, ir.BOOL, span=at)
+
+    return make_let_expression(
+        scope, a, lambda x: make_let_expression(scope, b, lambda y: compare(x, y))
+    )
+
+
+def make_sequence_comparison(
+    m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, *, strict: bool
+) -> n.Expr | None:
+    """Build ``a < b``, or ``a <= b``, for two lists or two tuples of any lengths. Return None if
+    they are not that, or if their items have no order."""
+    sort, at = a.sort if isinstance(a.sort, ir.SeqSort) else b.sort, a.span
+    left, right = try_coerce(a, sort), try_coerce(b, sort)
+    if not isinstance(sort, ir.SeqSort) or left is None or right is None:
+        return None
+    if a.sort == sort != b.sort and type(sort) is not ir.SeqSort:
+        return None
+    if list_comparable_parts(m, n.Var("item", sort.of)) is None:
+        return None
+    i, j = (fresh_variable(scope, name, ir.INT, at) for name in "ij")
+
+    def below(x: n.Var, end: n.Expr) -> tuple[n.Generator]:
+        indices = n.Range(make_int_literal(0, at), end, ir.SeqSort(ir.INT), span=at)
+        return (make_generator(x, indices),)
+
+    def compare(x: n.Expr, y: n.Expr) -> n.Expr:
+        def items(k: n.Expr) -> tuple[n.Expr, n.Expr]:
+            return n.SeqItem(x, k, sort.of, span=at), n.SeqItem(y, k, sort.of, span=at)
+
+        def agree(end: n.Expr) -> n.Expr:
+            return n.Fold(n.FoldOp.ALL, n.Eq(*items(j), span=at), below(j, end), ir.BOOL, span=at)
+
+        sizes = n.Size(x, span=at), n.Size(y, span=at)
+        is_less = make_lexicographic_comparison(m, *items(i), scope, strict=True)
+        assert is_less is not None
+        common = below(i, n.Min(*sizes, ir.INT, span=at))
+        decided = n.Fold(
+            n.FoldOp.ANY, n.And((is_less, agree(i)), span=at), common, ir.BOOL, span=at
+        )
+        is_prefix = n.And(((n.Lt if strict else n.Le)(*sizes, span=at), agree(sizes[0])), span=at)
+        return n.Or((decided, is_prefix), span=at)
+
+    return make_let_expression(
+        scope, left, lambda x: make_let_expression(scope, right, lambda y: compare(x, y))
+    )
+
+
+def _find_ordered_prefix(m: MethodContext, value: n.Expr) -> Key | None:
+    """Return the key by which a node can order tuples such as ``(ballot, value)``, whose last items
+    have no order. Python compares those only after a tie, and then raises an error unless they are
+    equal. Nodes without an order do tie, so they are still refused."""
+    items = tuple_items(value) or ()
+    count = next((i for i, x in enumerate(items) if list_comparable_parts(m, x) is None), 0)
+    if not count or not is_cluster(m.declared.protocol):
+        return None
+    rest = m.declared.annotations.python_class_of_sort(items[count].sort)
+    if any(rest is node_types(x).id for x in roles_of(m.declared.protocol)):
+        return None
+    m.note_stricter()  # Python does not compare each two
+
+    def prefix(x: n.Expr) -> n.Expr:
+        first = (tuple_items(x) or ())[:count]
+        return make_tuple(*first) if first[1:] else first[0]
+
+    return prefix
 
 
 def _make_less_than_test(
@@ -243,6 +345,8 @@ def build_insertion_sort(
     if "key" not in given and list_comparable_parts(m, value) is None:
         if (items := tuple_items(value)) and _is_distinct(items[0], rounds):
             key_of = _first_item  # so Python never compares the other items
+        elif prefix := _find_ordered_prefix(m, value):
+            key_of, rounds = prefix, _refuse_equal_keys(rounds, value, prefix, scope)
     may_tie = "key" in given and not ordered and not _breaks_all_ties(key_of(value), value, rounds)
     if may_tie and not is_unordered_in_node(m, source_of_sorted(m.node, node), scope):
         advice = (
@@ -252,7 +356,9 @@ def build_insertion_sort(
             Diagnostic.ORDER_DEPENDENT,
             node,
             name="sorted",
-            values=ast.unparse(values),
+            values=text_of(m.span(values))
+            if m.method in m.declared.annotations.normal_forms
+            else ast.unparse(values),
             advice=advice,
         )
     reverse = given.get("reverse", ast.Constant(False))
@@ -311,6 +417,8 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
             Diagnostic.ORDER_DEPENDENT, node, name=name, values=ast.unparse(values), advice=advice
         )
     key_of = _translate_key_function(m, given.get("key"), scope)
+    if "key" not in given and (prefix := _find_ordered_prefix(m, value)):
+        key_of, rounds = prefix, _refuse_equal_keys(rounds, value, prefix, scope)
     x = fresh_variable(scope, "x", value.sort, at)
     entry = make_tuple(x, key_of(x))
     new, sort = fresh_variable(scope, "keyed", entry.sort, at), ir.OptionSort(entry.sort)
@@ -338,7 +446,7 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
     if "default" not in given:
         return element_of(found)
     default = translate_immutable_value(m, given["default"], scope)
-    common = join_sorts(value.sort, default.sort) or value.sort
+    common = m.declared.annotations.join(value.sort, default.sort) or value.sort
 
     def or_else(other: n.Expr, best: n.Expr) -> n.Expr:
         there = m.coerce(element_of(best), common, node)

@@ -13,7 +13,7 @@ from ...ir import sorts as ir
 from ...ir.walk import may_raise_error
 from ..analysis.aliasing import is_mutable_set, note_locals_bound_to_sets
 from ..analysis.local_type_inference import fit_to_local, widen_local
-from ..analysis.narrowing import narrow_by_test, narrowable_path
+from ..analysis.narrowing import is_in_union, narrow_by_test, narrowable_path, sort_of_scalar_class
 from ..coercion import join_sorts, narrow_to_sort, strip_optional, union_of_records, unwrap_optional
 from ..context import MethodContext, getattr_static, is_record_class
 from ..dispatch import (
@@ -157,7 +157,9 @@ def _pattern_records(m: MethodContext, pattern: ast.MatchClass) -> tuple[ir.Reco
     """Return the sorts of the record that a class pattern names, and of its subclasses."""
     cls = m.resolve_class(pattern.cls, Scope({}, NameAllocator()))
     if not is_record_class(cls):
-        return ()
+        sort = None if pattern.patterns or pattern.kwd_attrs else sort_of_scalar_class(m, cls)
+        is_listed = isinstance(sort, ir.Taggable) and is_in_union(m, sort)
+        return (ir.tag_element_sort(sort),) if isinstance(sort, ir.Taggable) and is_listed else ()
     return m.declared.annotations.translate_record_family(cls, m.error_factory(pattern))
 
 
@@ -183,6 +185,11 @@ def _covered_alternatives(
         case ast.MatchSingleton(value=value):
             return [value]
         case ast.MatchValue(value=ast.Attribute() as value):
+            cls = m.resolve_class(value.value, Scope({}, NameAllocator()))
+            sort = sort_of_scalar_class(m, cls)
+            if isinstance(sort, ir.EnumSort) and sort.members == (value.attr,):
+                if (tagged := ir.tag_element_sort(sort)) in left:
+                    return [tagged]
             return _enum_member_of_value_pattern(m, value)
         case ast.MatchClass():
             return [
@@ -269,7 +276,7 @@ def _translate_sequence_pattern(
     parts = pattern.patterns
     stars = [i for i, x in enumerate(parts) if isinstance(x, ast.MatchStar)]
     tests: list[n.Expr] = []
-    if isinstance(e.sort, ir.SeqSort) and not any(getattr(parts[i], "name", None) for i in stars):
+    if isinstance(e.sort, ir.SeqSort):
         fits, items = split_sequence_for_unpacking(m, e, len(parts), next(iter(stars), None))
         tests.append(fits)
     elif isinstance(e.sort, ir.TupleSort) and not stars and len(parts) == len(e.sort.items):
@@ -279,6 +286,8 @@ def _translate_sequence_pattern(
     for part, item in zip(parts, items, strict=True):
         if not isinstance(part, ast.MatchStar):
             tests += _translate_pattern(m, part, item, scope, None, captured)
+        elif part.name is not None:
+            captured.append((part, part.name, item))
     return tests
 
 
@@ -323,6 +332,8 @@ def _cast_to_records(e: n.Expr, records: tuple[ir.RecordSort, ...]) -> n.Expr:
     """Narrow a value to those of some records that its sort allows."""
     possible = tuple(x for x in ir.record_alternatives(e.sort) if x in records)
     sort = union_of_records(possible) if possible else e.sort
+    if isinstance(sort, ir.Taggable):
+        return narrow_to_sort(e, sort)
     return e if sort == e.sort else n.Cast(e, sort, span=e.span)
 
 
@@ -347,7 +358,8 @@ def _translate_class_pattern(
         raise m.make_error(Diagnostic.MATCH_SUBJECT, pattern, type=e.sort, cls=records[0].name)
     matched = _cast_to_records(e, records)
     if matched is not e:
-        each = tuple(n.IsRecord(e, x, span=span) for x in ir.record_alternatives(matched.sort))
+        possible = (x for x in ir.record_alternatives(e.sort) if x in records)
+        each = tuple(n.IsRecord(e, x, span=span) for x in possible)
         tests.append(n.Or(each, span=span) if each[1:] else each[0])
     if text is not None:
         scope.narrowed[text] = matched.sort
@@ -404,4 +416,4 @@ def _is_none_pattern(pattern: ast.pattern) -> bool:
 
 
 def _has_captures(pattern: ast.pattern) -> bool:
-    return any(isinstance(p, ast.MatchAs) and p.name is not None for p in ast.walk(pattern))
+    return any(isinstance(p, ast.MatchAs | ast.MatchStar) and p.name for p in ast.walk(pattern))

@@ -169,9 +169,10 @@ def advise_on_unsupported_type(annotation: Any) -> str | None:
     origin = typing.get_origin(annotation)
     name = getattr(annotation, "__name__", "")
     if origin in (typing.Union, UnionType):
-        return "a union has only records and sorts: wrap each other type in a class marked @record"
-    if origin is typing.Literal:
-        return "write the type of these values, such as `int`"
+        return (
+            "a union has only records, sorts, plain enumerations, int and str: wrap each other "
+            "type in a class marked @record"
+        )
     if origin is Const:
         return f"a constant is assigned, not annotated: write `name = {show_type(annotation)}()`"
     if origin is not None:

@@ -27,6 +27,8 @@ from ....spec.lang.stored_types import (
 from ....spec.lang.values import Const, Sort, SubsetOf
 
 __all__ = [
+    "OPERATORS",
+    "PRINTING",
     "RECORD_BASE_ADVICE",
     "check_protocol_class",
     "check_value_class",
@@ -59,6 +61,10 @@ NEVER_APPLIED = frozenset({
 })  # fmt: skip
 """Operations that the front end refuses on records, members, elements and whole states. The
 exceptions are those that the language itself defines, such as ``<`` of a ``TotalOrder``."""
+
+OPERATORS = ("__lt__", "__le__", "__gt__", "__ge__", "__contains__", "__getitem__", "__len__")
+"""Those that a record may define: the front end calls them where their operator is written."""
+PRINTING = ("__repr__", "__str__")
 
 ON_ENUMS = frozenset({"__getnewargs__", "__init__", "__new__", "__new_member__", "__reduce_ex__"})
 """These run only while the members are being created."""
@@ -249,6 +255,7 @@ def _find_struct_problems(cls: type[Any]) -> Iterator[str]:
     for base in cls.__mro__[1:]:
         if not _is_trusted_class(base):
             yield f"{_RELATED} {base.__name__}"
+            return
     if not cls.__struct_config__.eq:
         yield "no generated __eq__"
     for name in cls.__struct_fields__:

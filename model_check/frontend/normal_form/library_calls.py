@@ -33,6 +33,7 @@ DEFINITIONS = {
     ("itertools", "chain", 2): "(x for x in [*a, *b])",
     ("itertools", "pairwise", 1): "zip(tuple(a), tuple(a)[1:])",
     ("itertools", "product", 2): "[(x, y) for x in a for y in b]",
+    ("itertools", "product", 3): "[(x, y, z) for x in a for y in b for z in c]",
     ("typing", "cast", 2): "b",
     ("statistics", "median_high", 1): "sorted(a)[len(sorted(a)) // 2]",
     ("statistics", "median_low", 1): "sorted(a)[(len(sorted(a)) - 1) // 2]",
@@ -78,6 +79,9 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
     copied = {x.iter for x in ast.walk(tree) if isinstance(x, ast.For)}
     domains = copied | {x.iter for x in ast.walk(tree) if isinstance(x, ast.comprehension)}
 
+    calls = [x for x in ast.walk(tree) if isinstance(x, ast.Call) and len(x.args) == 1]
+    listed = {x.args[0] for x in calls if ast.unparse(x.func) in ("list", "tuple")}
+
     def is_call(node: ast.Call, module: str, name: str) -> bool:
         function = getattr(sys.modules.get(module), name, None)
         return function is not None and resolve_expression(method, node.func) is function
@@ -122,6 +126,8 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 return f"[(x, y) {each} if i != j]"
             case [_, _, step] if is_iterated(node, "builtins", "range") and is_stride(step):
                 return "[x for x in range(a, b) if (x - a) % c == 0]"
+            case [_] if ast.unparse(node.func) == "dict.fromkeys" and node in listed:
+                return "[x for i, x in enumerate(a) if x not in [*a][:i]]"
             case [ast.Constant(int())] if is_call(node, "operator", "itemgetter"):
                 return "lambda x: x[a]"
             case [_, *_] if is_call(node, "operator", "attrgetter"):
@@ -172,6 +178,33 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 return expand("[(x, y) for x in a for y in a]", node, [a])
             case ast.Dict([None, None], [a, b]):
                 return expand("{**a} | b", node, rewrite([a, b], instead))
+            case ast.Dict([_, *later] as keys, values) if None in later:
+                i = len(later) - later[::-1].index(None)
+                before = locate(ast.Dict(keys[:i], values[:i]), node)
+                both = expand("a | b", node, rewrite([before, values[i]], instead))
+                rest = rewrite([keys[i + 1 :], values[i + 1 :]], instead)
+                return locate(ast.Dict([None, *rest[0]], [both, *rest[1]]), node)
+            case ast.Call(f, [ast.Call(g, [a], []) as first, *other], []) if is_call(
+                node, "builtins", "next"
+            ) and (
+                resolve_expression(method, g) is reversed
+                or (other and is_call(first, "builtins", "iter"))
+            ):
+                of = first if resolve_expression(method, g) is reversed else a
+                each = expand("(x for x in a)", first, [rewrite(of, instead)])
+                return locate(ast.Call(f, [each, *rewrite(other, instead)], []), node)
+            case ast.Call(f, [_, _, _, *_] as given, []) if (
+                resolve_expression(method, f) in (min, max)
+                and 0 < sum(isinstance(x, ast.Starred) for x in given) < len(given) - 1
+            ):
+                items = locate(ast.List(rewrite(given, instead), ast.Load()), node)
+                return template("f(xs)", node, f=f, xs=items)
+            case ast.Call(f, [_, _] as given, [ast.keyword("key") as key]) if (
+                is_call(node, "heapq", "nlargest") or is_call(node, "heapq", "nsmallest")
+            ) and not any(map(is_draw, ast.walk(node))):
+                name = "nlargest" if is_call(node, "heapq", "nlargest") else "nsmallest"
+                text = DEFINITIONS["heapq", name, 2].replace("(b", "(b, key=c")
+                return expand(text, node, rewrite([*given, key.value], instead))
             case ast.BinOp(ast.Constant(2), ast.Pow(), a):
                 return expand("1 << a", node, [rewrite(a, instead)])
             case ast.Call(ast.Attribute(_, "keys"), [], []) if node in operands:

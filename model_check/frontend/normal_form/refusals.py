@@ -9,7 +9,16 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.source import span_in
 
-__all__ = ["EFFECTS", "OPERANDS", "RECURSION", "TUPLES", "Refusal", "Refusals", "refused_with"]
+__all__ = [
+    "CHAINS",
+    "EFFECTS",
+    "OPERANDS",
+    "RECURSION",
+    "TUPLES",
+    "Refusal",
+    "Refusals",
+    "refused_with",
+]
 
 Refusal = tuple[str, Span]
 
@@ -24,7 +33,8 @@ EFFECTS = (
 OPERANDS = (Diagnostic.NOT_A_TRUTH_VALUE,)
 RECURSION = (Diagnostic.RECURSIVE_HELPER,)
 TUPLES = (Diagnostic.TUPLE_FROM_SET,)
-REPAIRED = (*EFFECTS, *OPERANDS, *RECURSION, *TUPLES)
+CHAINS = (Diagnostic.STATEMENT,)
+REPAIRED = (*CHAINS, *EFFECTS, *OPERANDS, *RECURSION, *TUPLES)
 TYPE_ERRORS = (Diagnostic.EXPECTED, Diagnostic.BRANCHES_DIFFER)
 
 

@@ -16,7 +16,7 @@ from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.syntax_trees import locate, names_in, rewrite
 from .variables import Function, Versions, blocks_in
 
-__all__ = ["list_operands", "sequence_effects"]
+__all__ = ["list_operands", "sequence_effects", "split_chained_assignments"]
 
 IsEffect = Callable[[ast.AST], bool]
 
@@ -32,6 +32,28 @@ def sequence_effects(tree: Function, is_refused: IsEffect, versions: Versions) -
                 i += 1
             else:
                 block[i : i + 1] = [locate(x, block[i]) for x in new]
+
+
+def split_chained_assignments(tree: Function, is_refused: IsEffect) -> None:
+    """Write ``x = self.d[k] = []`` as a store, and then a read of that place."""
+
+    def split(s: ast.stmt) -> list[ast.stmt]:
+        if not isinstance(s, ast.Assign) or len(s.targets) != 2 or not is_refused(s.targets[0]):
+            return [s]
+        name, place = sorted(s.targets, key=lambda x: not isinstance(x, ast.Name))
+        plain = (ast.Attribute, ast.Constant, ast.expr_context, ast.Name, ast.Tuple)
+        if not isinstance(name, ast.Name) or not isinstance(place, ast.Attribute | ast.Subscript):
+            return [s]
+        if name.id in names_in(place) or not all(
+            isinstance(x, plain) for x in [*ast.walk(place)][1:]
+        ):
+            return [s]
+        read = copy.deepcopy(place)
+        read.ctx = ast.Load()
+        return [locate(ast.Assign([place], s.value), s), locate(ast.Assign([name], read), s)]
+
+    for block in blocks_in(tree):
+        block[:] = [x for s in block for x in split(s)]
 
 
 def _split(s: ast.stmt, is_effect: IsEffect, versions: Versions) -> list[ast.stmt] | None:
@@ -127,6 +149,15 @@ def _is_stable(e: ast.expr) -> bool:
             return False
 
 
+def _leaves_fields(call: ast.Call) -> bool:
+    """Return whether a call cannot give another value to a field of ``self``."""
+    match call.func:
+        case ast.Attribute(of, "get" | "pop" | "popleft" | "setdefault"):
+            return ast.unparse(of) not in ("self", "super()")
+        case _:
+            return ast.unparse(call.func) in ("frozenset", "len", "set")
+
+
 def list_operands(node: ast.AST) -> list[ast.expr]:
     """Return the parts of a statement or expression that are always evaluated, in their order.
     Return none for an expression that is moved as a whole, or not at all."""
@@ -134,6 +165,10 @@ def list_operands(node: ast.AST) -> list[ast.expr]:
         case ast.Assign([ast.Subscript(of, key)], value):
             return [value, of, key]
         case ast.AugAssign(ast.Name(), _, value) | ast.Assign(_, value):
+            return [value]
+        case ast.AugAssign(ast.Attribute(ast.Name("self")), _, value) if all(
+            _leaves_fields(x) for x in ast.walk(value) if isinstance(x, ast.Call)
+        ):
             return [value]
         case ast.Expr(e) | ast.Return(ast.expr() as e) | ast.AnnAssign(value=ast.expr() as e):
             return [e]

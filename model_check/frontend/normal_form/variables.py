@@ -22,12 +22,15 @@ __all__ = [
     "Versions",
     "blocks_in",
     "has_name",
+    "is_noted_stricter",
+    "note_stricter",
     "rename_bound_variables",
     "split_into_webs",
 ]
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
-Occurrence = ast.Name | ast.MatchAs | ast.arg
+Capture = ast.MatchAs | ast.MatchStar
+Occurrence = ast.Name | Capture | ast.arg
 Reaching = dict[str, frozenset[Occurrence]]
 """The assignments of each local that reach a point. It is empty where no path leads."""
 
@@ -46,6 +49,15 @@ class Versions:
 
     def fresh(self, name: str) -> str:
         return f"{without_versions(name)}{VERSION_MARK}{next(self._numbers)}"
+
+
+def note_stricter(tree: Function) -> None:
+    """Note that a rewritten method may have an error where the written one has none."""
+    vars(tree)["is_stricter"] = True
+
+
+def is_noted_stricter(tree: Function) -> bool:
+    return "is_stricter" in vars(tree)
 
 
 def blocks_in(tree: ast.AST) -> Iterator[list[ast.stmt]]:
@@ -109,7 +121,7 @@ def split_into_webs(tree: Function, versions: Versions, fixed: Collection[str]) 
         new = versions.fresh(name)
         unread.update(web if len(web) == 1 else ())
         for x in web:
-            if isinstance(x, ast.MatchAs):
+            if isinstance(x, Capture):
                 x.name = new
             elif isinstance(x, ast.arg):
                 tree.body.insert(ast.get_docstring(tree) is not None, _copy(new, name, x))
@@ -169,12 +181,14 @@ class _ReachingDefinitions:
         """Update the state by a simple statement, an expression or a pattern."""
         parts = list(ast.iter_child_nodes(node))
         match node:
-            case ast.Name(name, ast.Store()) | ast.MatchAs(name=str(name)):
+            case (
+                ast.Name(name, ast.Store()) | ast.MatchAs(name=str(name)) | ast.MatchStar(str(name))
+            ):
                 self._define(name, node, state)
             case ast.Name():
                 self._read(node, state)
             case ast.MatchOr():  # its alternatives bind the same variables
-                captures = [x for x in ast.walk(node) if isinstance(x, ast.MatchAs) and x.name]
+                captures = [x for x in ast.walk(node) if isinstance(x, Capture) and x.name]
                 first = {x.name: x for x in captures}
                 self._parent.update(
                     {

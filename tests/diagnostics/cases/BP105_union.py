@@ -14,14 +14,14 @@ class Client(Sort):
 
 
 class Leases(Protocol):
-    holder: Server | int
+    holder: Server | bool
 
     def init(self, s: Server) -> None:
         self.holder = s
 
     @action
     def lend(self, c: Client) -> None:
-        self.holder = 0
+        self.holder = False
 
 
 MODEL = Model(name="1 server", protocol=Leases, sizes={Server: 1, Client: 1})

@@ -24,7 +24,7 @@ class Election(Protocol):
         match self.log:
             case []:
                 self.log = (t,)
-            case [first, *rest]:
+            case {"first": first}:
                 self.log = self.log + (t,)
 
 

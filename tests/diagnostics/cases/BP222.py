@@ -14,7 +14,7 @@ class Election(Protocol):
     @action
     def spend(self) -> None:
         require(self.budget > 1)
-        self.budget >>= 2
+        self.budget **= 2
 
 
 MODEL = Model(name="one budget", protocol=Election)

@@ -19,7 +19,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        require(self.votes[s] ** 2 > len(Server))
+        require(self.votes[s] ** len(Server) > len(Server))
         self.leader = s
 
 

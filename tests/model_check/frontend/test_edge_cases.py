@@ -154,7 +154,6 @@ def test_an_assertion_is_refused_if_python_would_skip_it(monkeypatch):
     assert "run Python without -O" in outcome_of("assert self.n > 0")
 
 
-@pytest.mark.xfail(reason="the inherited field is looked up in the subclass", strict=False)
 def test_a_struct_with_a_base_is_refused():
     top = "class A(msgspec.Struct, frozen=True):;   a: int; class B(A):;   b: int"
     assert outcome_of(f"top: {top} @@ ? B(1, 2).a").startswith("BP134")

@@ -20,7 +20,7 @@ ROWS = Idiom(
     ("step", "codes"),
     [
         ("print(1)\nx = [0]\nself.rows.append(x)\nx.append(1)", {"BP304", "BP227"}),
-        ("print([x for x in self.log])\nfor x in self.log:\n    k = x**2", {"BP304", "BP309"}),
+        ("print([x for x in self.log])\nfor x in self.log:\n    k = x**x", {"BP304", "BP309"}),
         ("for row in self.rows:\n    row.append(1)\n    self.rows.append([])", {"BP301"}),
         ("for row in self.d.values():\n    row.append(1)\n    self.d[2] = []", {"BP301"}),
         ("for row in self.d.values():\n    row.append(len(self.d[1]))", {"BP208"}),
