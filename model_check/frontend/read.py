@@ -32,7 +32,6 @@ from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.source import class_span, method_ast, span_of, text_of
-from ...spec.lang.ties import describe_ties
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from .analysis.cross_step_aliases import CrossStepAlias
@@ -47,6 +46,7 @@ from .diagnostics.skipped_statements import remove_refused_statements
 from .diagnostics.special_methods import check_protocol_class
 from .faults import make_network_fault_actions, make_restart_action
 from .functions import translate_action, translate_helper
+from .normal_form.merges import keeps_ties
 from .normal_form.normalise import is_stricter, normalise
 from .normal_form.refusals import Refusals
 from .normal_form.variables import Function
@@ -262,7 +262,7 @@ def _normalise_failed(
             if old is None or ast.dump(tree) != ast.dump(old):
                 found.normal_forms[method], is_changed = tree, True
                 found.methods_with_other_ties.discard(method)
-                if not found.fixes_order and describe_ties(tree) != describe_ties(written):
+                if not found.fixes_order and not keeps_ties(tree, written):
                     found.methods_with_other_ties.add(method)
     return is_changed
 

@@ -97,6 +97,8 @@ def _encode_local(
 
 def as_comprehensions(loop: LoopUpdates, i: int) -> n.Expr | None:
     """Rewrite a local to which every change applies the same commutative operation."""
+    if (merged := _as_extremum_of_entry(loop, i)) is not None:
+        return merged
     old, result, kinds = loop.carried[i], loop.first[i], set[type[n.Expr]]()
     for path, new in loop.changes(i):
         each, at, operands = (loop.rounds_where(path),), new.span, walk.children(new)
@@ -126,6 +128,30 @@ def as_comprehensions(loop: LoopUpdates, i: int) -> n.Expr | None:
                 return None
         kinds.add(type(result))
     return result if len(kinds) <= 1 else None
+
+
+def _as_extremum_of_entry(loop: LoopUpdates, i: int) -> n.Expr | None:
+    """Rewrite ``d[k] = max(d.get(k, default), value)``, where the local stands for that entry."""
+    local, first = loop.carried[i], loop.first[i]
+    match list(loop.changes(i)):
+        case [(path, n.Some(n.Max() | n.Min() as new))]:
+            old, value = sorted((new.left, new.right), key=loop.is_carried, reverse=True)
+        case _:
+            return None
+    match old:
+        case n.If(n.Not(n.IsNone(a)), n.Unwrap(b), default) if a == b == local:
+            is_fixed = isinstance(default, n.Literal)
+        case _:
+            return None
+    if any(map(loop.is_carried, (*path, value))) or not (is_fixed or default == value):
+        return None
+    each, op = (loop.rounds_where(path),), n.FoldOp.MAX if isinstance(new, n.Max) else n.FoldOp.MIN
+    best = n.Fold(op, value, each, new.sort, span=new.span)
+    start = n.If(
+        n.IsNone(first), default if is_fixed else best, n.Unwrap(first, new.sort), new.sort
+    )
+    some = n.Fold(n.FoldOp.ANY, n.Literal(True, BOOL), each, BOOL)
+    return n.If(some, n.Some(replace(new, left=start, right=best), local.sort), first, local.sort)
 
 
 # ------------------------------------------------------------------------------ the best element

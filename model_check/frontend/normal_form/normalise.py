@@ -26,6 +26,7 @@ from .library_calls import expand_library_calls, has_usual_builtins
 from .list_building import fold_list_building
 from .local_functions import inline_local_functions
 from .loop_exits import declare_results_of_loops, remove_else_of_while
+from .merges import rewrite_merges
 from .operands import choose_operands, list_unordered_tuples
 from .refusals import CHAINS, EFFECTS, OPERANDS, RECURSION, TUPLES, Refusal, refused_with
 from .sequencing import sequence_effects, split_chained_assignments
@@ -94,6 +95,8 @@ def normalise(
     flatten_comprehensions(tree)  # a generator may now be the source of another
     if has_usual_builtins(method):
         count_quorums(tree, method, versions)
+        if is_node:
+            rewrite_merges(tree, refused(*TUPLES), versions)
         fold_grouping(tree, method, versions)
         fields = {
             f"{owner}.{k}": x for owner in fixed[:1] for k, x in list_default_dicts(owners).items()
