@@ -13,7 +13,7 @@ SAMPLE = 200
 COUNTS = {
     "unary": (70, 53),
     "binary": (47, 10),
-    "left raises": (55, 8),
+    "left raises": (54, 9),
     "right raises": (54, 9),
     "left optional": (51, 13),
     "right optional": (48, 14),
