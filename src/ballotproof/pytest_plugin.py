@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 WARNINGS = pytest.StashKey[list[str]]()
 TLA_FILES = pytest.StashKey[list[Path]]()
+UNCHECKED_FILES = pytest.StashKey[list[Path]]()
 
 
 class PlainImporter:
@@ -79,15 +80,20 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
         if specification_files.is_specification(file_path):
             return SpecificationFileCollector.from_parent(parent, path=file_path)
         if requested and specification_files.is_protocol_file_without_models(file_path):
-            stash.setdefault(WARNINGS, []).append(
+            report = (
                 f"{file_path.name} has a protocol and no models, so it was not checked; add "
                 "MODELS = [Model(name=..., protocol=..., sizes=...)]"
             )
         elif requested and specification_files.has_models_without_import(file_path):
-            stash.setdefault(WARNINGS, []).append(
+            report = (
                 f"{file_path.name} has MODELS or PROOFS and does not import ballotproof, so it was "
                 "not checked; add `import ballotproof`"
             )
+        else:
+            return None
+        if file_path in _list_files_that_fail_strict(parent.config):
+            return UncheckedFileCollector.from_parent(parent, path=file_path, report=report)
+        stash.setdefault(WARNINGS, []).append(report)
     elif named or not specification_files.is_toolbox_copy(file_path):
         if requested:
             stash.setdefault(TLA_FILES, []).append(file_path)
@@ -163,6 +169,30 @@ def _read_project_options(config: pytest.Config) -> Options:
     return apply_project_settings(options, config.rootpath)
 
 
+def _is_strict(config: pytest.Config) -> bool:
+    from .spec.lang.errors import UsageError  # noqa: PLC0415  # see above
+
+    try:
+        return _read_project_options(config).strict
+    except UsageError:  # each test reports it
+        return False
+
+
+def _list_files_that_fail_strict(config: pytest.Config) -> list[Path]:
+    """Return the files of the project's ``specs`` on which ``ci`` fails as unchecked."""
+    from .model_check.discovery import specification_files as files  # noqa: PLC0415  # see above
+
+    if UNCHECKED_FILES not in config.stash:
+        specs = _read_project_options(config).targets if _is_strict(config) else ()
+        named = [str(path) for x in specs if (path := config.rootpath / x).exists()]
+        checked = [*files.find_specifications(named)]
+        config.stash[UNCHECKED_FILES] = [
+            *files.files_without_models(named, checked),
+            *files.files_with_unchecked_models(named, checked),
+        ]
+    return config.stash[UNCHECKED_FILES]
+
+
 def _find_stopped_import(file: Path, config: pytest.Config) -> str | None:
     """Return the report of an import that does not end within the project's ``time``."""
     from .model_check.runs.limits import project_jobs  # noqa: PLC0415  # see above
@@ -206,12 +236,25 @@ class SpecificationFileCollector(pytest.File):
                 taken[name] += 1
                 name += f"[{taken[name]}]" * (taken[name] > 1)
                 yield kind.from_parent(self, name=name, found=found)
-            self.config.stash.setdefault(WARNINGS, []).extend(
-                f"{reason}, so it was not checked"
-                for reason in describe_unlisted_protocols(self.path)
-            )
+            reasons = describe_unlisted_protocols(self.path)
+            reports = [f"{reason}, so it was not checked" for reason in reasons]
+            if reports and _is_strict(self.config):
+                yield UncheckedItem.from_parent(self, name="unchecked", report="\n".join(reports))
+            else:
+                self.config.stash.setdefault(WARNINGS, []).extend(reports)
         except BallotproofError as error:
             raise self.CollectError(str(error)) from None
+
+
+class UncheckedFileCollector(pytest.File):
+    """A file whose protocol nothing checks, in a project that is strict."""
+
+    def __init__(self, *, report: str, **rest: Any) -> None:
+        super().__init__(**rest)
+        self.report = report
+
+    def collect(self) -> Iterator[pytest.Item]:
+        yield UncheckedItem.from_parent(self, name="unchecked", report=self.report)
 
 
 class TlaModuleCollector(pytest.File):
@@ -295,6 +338,10 @@ class StoppedImportItem(_SpecificationTestItem):
 
     def runtest(self) -> None:
         raise CheckFailed(self.report)
+
+
+class UncheckedItem(StoppedImportItem):
+    """It fails for a protocol that has no model."""
 
 
 class TlaModelTestItem(_SpecificationTestItem):

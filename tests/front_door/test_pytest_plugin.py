@@ -112,6 +112,20 @@ def test_under_xdist_stories_and_protocols_without_models_are_told(specs: Path) 
     assert "far.py has MODELS or PROOFS and does not import ballotproof" in said
 
 
+def test_a_strict_project_fails_on_a_protocol_that_nothing_checks(tmp_path):
+    settings = "[tool.pytest.ini_options]\n[tool.ballotproof]\nspecs = ['specs']\nstrict = true\n"
+    (tmp_path / "pyproject.toml").write_text(settings, encoding="utf-8")
+    (specs := tmp_path / "specs").mkdir()
+    protocol, _, rest = LEASE.format(guard="not self.held").partition("MODELS")
+    for file in (specs / "forgotten.py", specs / "imported.py", tmp_path / "outside.py"):
+        file.write_text(protocol, encoding="utf-8")
+    models = f"from ballotproof import *\nfrom imported import Client, Lock\nMODELS{rest}"
+    (specs / "models.py").write_text(models.partition("PROOFS")[0], encoding="utf-8")
+    said = run(tmp_path, "-rf", "-k", "not wrong")
+    assert re.findall(r"(?m)^FAILED (\S+)", said) == ["specs/forgotten.py::unchecked"], said
+    assert "forgotten.py has a protocol and no models" in said
+
+
 def test_nothing_is_said_of_files_that_were_not_asked_for(specs: Path) -> None:
     (specs / "asked").mkdir()
     for name in ("outside.py", "asked/inside.py"):
