@@ -120,7 +120,8 @@ def _format_quantifier(e: n.Fold) -> tuple[str, list[str]]:
     """Return the binder of ∀ or ∃, and the lines of its body."""
     sign = "∀" if e.op is n.FoldOp.ALL else "∃"
     head = f"{sign} {_format_binders(e.generators)} :"
-    given = [g.where for g in e.generators if g.where is not None]
+    tests = (g.where for g in e.generators if g.where is not None)
+    given = [x for x in tests if not _is_true(x)]
     if not given:
         return head, _format_and_wrap_lines(e.body)
     level = IMPLIES + 1 if len(given) == 1 and e.op is n.FoldOp.ALL else AND
@@ -133,6 +134,11 @@ def _format_quantifier(e: n.Fold) -> tuple[str, list[str]]:
         such,
         *(f"  {x}" for x in _format_and_wrap_lines(e.body, SCOPE if e.op is n.FoldOp.ALL else AND)),
     ]
+
+
+def _is_true(e: n.Expr) -> bool:
+    """A test such as ``isinstance`` is a literal if the types decide it."""
+    return all(map(_is_true, e.parts)) if isinstance(e, n.And) else e == n.Literal(True, BOOL)
 
 
 def _format_binders(generators: Iterable[n.Generator]) -> str:
@@ -149,6 +155,8 @@ def _format_binders(generators: Iterable[n.Generator]) -> str:
 
 def _format_name(name: str) -> str:
     """Turn the front end's suffixes into subscripts (``m_2``) and primes (next-state helpers)."""
+    if name.startswith("__"):  # a pair that is unpacked as `_, v` is called `__v`
+        name = name.lstrip("_") or name
     stem, _, number = name.rpartition("_")
     if stem and number.isdecimal():
         return stem + number.translate(SUBSCRIPTS)

@@ -23,6 +23,8 @@ __all__ = ["ActionWriter"]
 
 STEP = "   "
 AND = " /\\ "
+MOST_CHARACTERS = 10_000_000
+"""The limit of one value's text. Each branch can double it, since it repeats the earlier values."""
 Block = tuple[n.Stmt, ...]
 
 
@@ -215,6 +217,14 @@ class ActionWriter:
         for statement in body:
             more, scope = self.execute_statement_symbolically(statement, scope)
             tests += more
+            if any(
+                len(x) > MOST_CHARACTERS for x in (*scope.fields.values(), *scope.locals.values())
+            ):
+                raise Unsupported(
+                    f"{statement.span}: this step has too many branches in a row to be exported to "
+                    f"TLA+: one formula would have over {MOST_CHARACTERS:,} characters. Export a "
+                    "specification with an action for each case, such as `paxos.single_decree`"
+                )
         return tests, scope
 
     def merge_branches(

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import assert_never, cast
 
-from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.errors import Unsupported
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import (
@@ -381,7 +381,10 @@ class ExpressionWriter:
                     return found
                 return f"(IF {values} = {{}} THEN {self.write(e.default, scope)} ELSE {found})"
             case n.FoldOp.LOOP:
-                raise InternalError(f"{e.span}: helpers are exported as they are written")
+                raise Unsupported(
+                    f"{e.span}: this expression cannot be exported to TLA+; "
+                    "write it with `min`, `max` or a comprehension"
+                )
             case n.FoldOp.SUM:
                 return self.write_sum(e, scope)
             case n.FoldOp.SEQ:
