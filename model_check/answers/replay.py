@@ -214,7 +214,7 @@ class _Replayer:
                 tuple(broken),
             )
         if same and not real:
-            reasons.append("the specification leads to another state; here, other than there:")
+            reasons.append("the specification leads to another state; the trace differs in:")
             there = self.system.show(same[0])
             reasons += [
                 f"  {line}"
@@ -240,7 +240,7 @@ class _Replayer:
         call = render_call(step.action, step.arguments)
         return (
             "nothing leads from the state before to this one",
-            f"nearest is {call}; here, other than there:",
+            f"nearest is {call}; the trace differs in:",
             *(f"  {line}" for line in other),
         )
 

@@ -138,7 +138,7 @@ They take about 100 MB together, and collecting them would take a twentieth of t
     "For TLA+: write the counterexample as a module and .cfg that TLC replays.",
     "FILE.tla",
 )
-@output_file_option("--itf", "Write the counterexample as an ITF trace (one model only).")
+@output_file_option("--itf", "Write the first counterexample as an ITF trace.")
 @output_file_option("--html", "Write a page that steps through the first counterexample.")
 @output_file_option(
     "--figure", "Draw the first counterexample of node code for a paper: FILE.svg, or FILE.tex."
@@ -226,7 +226,7 @@ def check(steps: int | None = None, **given: Any) -> int:
     help="Stop when the process uses 500MiB or 4GiB (exit code 20). "
     "[default: three quarters of the available memory]",
 )
-@output_file_option("--itf", "Write the counterexample as an ITF trace (one model only).")
+@output_file_option("--itf", "Write the first counterexample as an ITF trace.")
 @click.option(
     "--strict",
     is_flag=True,
@@ -343,7 +343,7 @@ def survey(**given: Any) -> int:
 @LIMITS
 @CONFIG
 @output_file_option(
-    "--itf", "Write the counterexample, or the sample, as an ITF trace (one model only)."
+    "--itf", "Write the first counterexample, or the sample of one model, as an ITF trace."
 )
 @DETAILS
 @OUTPUT

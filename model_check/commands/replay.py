@@ -115,6 +115,8 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     real += ", but the behaviour is not fair" * bool(taken.unfair)
     broken = ", ".join(b.name for b in taken.violations)
     said = f"{real}; broken: {broken}" if broken else f"{real}; nothing is broken"
+    if broken and not taken.is_valid:
+        echo_lines("The protocol cannot take this run, so the trace does not refute it.")
     echo_lines(paint("good" if code is ExitCode.HOLDS else "bad", said))
     return int(code)
 

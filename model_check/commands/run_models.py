@@ -327,10 +327,9 @@ class ModelCommandRunner:
                     found, left_out = select_models(options, in_folders=self.command != "bound")
             except TimeoutError:
                 return self.report_timeout_of_import()
-            for option in ("itf", "checkpoint"):
-                if getattr(self.options, option) is not None and len(found) != 1:
-                    names = ", ".join(f.identity for f in found)
-                    raise UsageError(f"--{option} is for one model, and these are meant: {names}")
+            if self.options.checkpoint is not None and len(found) != 1:
+                names = ", ".join(f.identity for f in found)
+                raise UsageError(f"--checkpoint is for one model, and these are meant: {names}")
             if self.options.figure is not None:
                 from .figure_file import refuse_unfit_figure  # noqa: PLC0415  # only on request
 

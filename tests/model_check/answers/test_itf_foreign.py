@@ -167,7 +167,7 @@ def test_a_step_that_nothing_explains_is_none() -> None:
     assert [state.real for state in taken.states] == [True, True, False]
     assert taken.states[2].reasons[:2] == (
         "nothing leads from the state before to this one",
-        "nearest is prepare(n1, r1); here, other than there:",
+        "nearest is prepare(n1, r1); the trace differs in:",
     )
 
 

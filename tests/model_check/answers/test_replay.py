@@ -51,7 +51,7 @@ def test_a_step_to_another_state_shows_the_difference() -> None:
     state = dict(first.state) | {"free": False}
     replayed = of_lock(Behaviour(behaviour.initial, (replace(first, state=state),)))
     assert replayed.states[1].reasons == (
-        "the specification leads to another state; here, other than there:",
+        "the specification leads to another state; the trace differs in:",
         "  free: True -> False",
     )
 

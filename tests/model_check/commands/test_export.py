@@ -136,3 +136,30 @@ def test_a_formula_of_several_lines_keeps_its_parentheses(monkeypatch):
 def test_refusals(options, advice):
     done = run(f"export examples.lease {options}")
     assert (done.exit_code, advice in done.output, list(Path().iterdir())) == (64, True, [])
+
+
+def test_a_step_with_too_many_branches_is_refused_before_it_is_formatted():
+    result = run("export nodes.paxos/2-nodes-2-ballots --to tla")
+    assert (result.exit_code, "too many branches in a row" in result.output) == (64, True)
+
+
+def test_an_item_of_a_sorted_list_is_refused_at_its_line():
+    guide = (Path(__file__).parents[3] / "docs/how_to/nodes.md").read_text("utf-8")
+    Path("views.py").write_text(re.search(r"(?s)```python\n(.*?)```", guide)[1], "utf-8")
+    result = run("export views.py --to tla")
+    assert result.exit_code == 64
+    assert re.search(r"views.py:\d+:\d+: this expression cannot be exported", result.output)
+
+
+def test_a_formula_leaves_out_the_tests_that_types_decide():
+    model = find_models("nodes.paxos")[0].model
+    (claim,) = (x for x in read(model.protocol, model).properties if x.name == "agreement")
+    assert " ".join(math_notation.format_property(claim)) == "∀ v, w ∈ outputs : v.1 = w.1"
+
+
+def test_the_trace_of_several_models_is_that_of_the_first_failure():
+    assert (
+        run("check broken.paxos_own_value paxos.single_decree --itf x.json --no-grow").exit_code
+        == 0
+    )
+    assert run("replay x.json").exit_code == 12

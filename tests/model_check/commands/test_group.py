@@ -368,7 +368,7 @@ def test_a_missing_size_is_said_of_the_class(tmp_path: Path) -> None:
         ("check single_decree --network tcp", "'tcp' is not a network model"),
         ("check single_decree --time soon", "'soon' is not a time; write 90, 90s, 5m or 1h"),
         ("check single_decree --depth 0", "0 is not in the range x>=1"),
-        ("check paxos --itf x.json", "--itf is for one model, and these are meant: "),
+        ("check paxos --checkpoint x", "--checkpoint is for one model, and these are meant: "),
         ("replay none.json", "none.json: No such file or directory"),
         ("show", "Missing argument 'TARGET'"),
         ("show nothing", "nothing is called 'nothing'"),
@@ -485,7 +485,7 @@ def test_a_counterexample_is_written_and_replayed(tmp_path: Path) -> None:
     other = spec(tmp_path, step="self.count += 2")
     result = run("replay", str(trace), "--protocol", f"{other}::Counter")
     assert result.exit_code == 1
-    assert "here, other than there:" in result.stdout
+    assert "the trace differs in:" in result.stdout
     _, document = answer("replay", str(trace))
     assert (document["command"], document["real"]) == ("replay", False)
 
