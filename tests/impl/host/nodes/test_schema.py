@@ -221,5 +221,5 @@ def test_quorums_of_too_many_nodes_are_refused(tmp_path):
 
 
 def test_a_message_type_outside_the_language_is_reported_at_the_node_class(tmp_path):
-    (warning,) = load(tmp_path, message="int | str").warnings
+    (warning,) = load(tmp_path, message="int | list[int]").warnings
     assert ("BP105" in warning, "class N(" in warning) == (True, True)
