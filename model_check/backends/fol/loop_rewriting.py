@@ -160,9 +160,9 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
 def _repeat_tests(
     tests: Sequence[n.Expr], body: Block, position: int, counter: Variable, step: int
 ) -> Block:
-    """Guard a round by the tests that it has passed, if they count or quantify. A solver seldom
+    """Guard a round by the tests that it has passed, if they count nodes. A solver seldom
     derives such a test from the fact that the first round to fail it comes later."""
-    if not any(isinstance(x, n.Fold) for e in tests for x in walk.subexpressions(e)):
+    if not any(_counts_nodes(x) for e in tests for x in walk.subexpressions(e)):
         return body
     test = n.And(tuple(tests))
     if position == len(body) - 1:
@@ -172,6 +172,14 @@ def _repeat_tests(
             substitute(test, counter, n.Sub(counter, number(step))), body[1:], ()
         )
     return body
+
+
+def _counts_nodes(e: n.Expr) -> bool:
+    match e:
+        case n.Fold(n.FoldOp.SUM) | n.Size(n.Fold()) | n.WholeSort():
+            return True
+        case _:
+            return False
 
 
 def _gaps_to_limits(

@@ -147,6 +147,7 @@ class QueryEncoder:
             else SymbolicEvaluator(spec, self.signature)
         )
         self.evaluator.may_skip_termination = not conditions.proof.rankings
+        self.evaluator.may_guess_invariants = not conditions.excludes_errors
         self.thresholds = self.evaluator.counts.thresholds
         self.before: Fields = self.evaluator.unconstrained_symbolic_state()
         self.definitions: NamedFormulas | None = None

@@ -1,12 +1,15 @@
 """A loop without a formula gets the invariant of a binary search, or none. Neither proves anything
 false. Each test reads the solver's answers, which no sampled run can hide."""
 
+from dataclasses import replace
+
 import pytest
 
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.discovery.written_arguments import build_proof_of_lemmas
 from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.forgotten_loops import list_forgotten_loops
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.spec.lang.errors import Unsupported
@@ -120,3 +123,14 @@ def test_a_proof_of_liveness_takes_no_loop_that_may_not_end():
         (action,) = (x for x in conditions.spec.actions if x.name == "request")
         with pytest.raises(Unsupported, match="a loop whose rounds"):
             QueryEncoder(conditions, EncodingOptions()).action_cases(action)
+
+
+@pytest.mark.critical
+def test_a_proof_that_assumes_its_obligations_guesses_no_invariant():
+    with loaded(edit(("protocol=C", "protocol=Argument"))) as (model,), caching_reflection():
+        conditions = generate_obligations(build_proof_of_lemmas(model.protocol, [model]))
+        encoders = (
+            QueryEncoder(replace(conditions, excludes_errors=x), EncodingOptions())
+            for x in (False, True)
+        )
+        assert [len(list_forgotten_loops(x)) for x in encoders] == [1, 2]
