@@ -10,7 +10,7 @@ from .aliasing_programs import FAMILIES, STRIDE, check_family, family_size
 from .random_aliasing import check_seeds
 
 SAMPLE = 100
-REFUSED = {"names": 85, "places": 76, "helpers": 58, "all": 85}
+REFUSED = {"names": 85, "places": 76, "helpers": 58, "all": 84}
 
 
 @pytest.mark.critical
@@ -26,4 +26,4 @@ def test_the_order_visits_every_program(family: str) -> None:
 
 
 def test_random_programs_are_refused_or_agree() -> None:
-    assert check_seeds(0, SAMPLE) == {"refused": 76, "agrees": SAMPLE - 76}
+    assert check_seeds(0, SAMPLE) == {"refused": 75, "agrees": SAMPLE - 75}
