@@ -152,7 +152,7 @@ class ExtremumEncoder:
         def lift(x: Term) -> Term:
             return t.replace_subterms(x, {**dict(zip(inputs, variables, strict=True)), result: own})
 
-        key = t.alpha_normalise(t.conjunction((lift(law), *map(_variable_marker_atom, variables))))
+        key = _make_key(lift(law), (*variables, own))
         if key not in self._known:
             name = f"kth.{digest(lift(law))[:8]}"
             while any(f.name == name for f in self.meanings):
@@ -200,9 +200,7 @@ class ExtremumEncoder:
             else signature.trigger_tag_facts([(result, sort)])
         )
         law = t.conjunction((t.disjunction(members), *bounds, *tags))
-        key = t.alpha_normalise(
-            t.conjunction((law, *(_variable_marker_atom(x) for x in (*variables, result))))
-        )
+        key = _make_key(law, (*variables, result))
         if key not in self._known:
             # All styles must choose the same name, for a certificate to serve them all.
             kind = {True: "max", False: "min", None: "choice"}[greatest]
@@ -218,9 +216,10 @@ class ExtremumEncoder:
         return self._known[key]
 
 
-def _variable_marker_atom(x: Term) -> Term:
-    """Build an atom that keeps a variable and its sort in a key, whatever else is simplified."""
-    return t.apply_function(Function("uses", (x.sort,), t.BOOL), (x,))
+def _make_key(law: Term, variables: Sequence[Term]) -> Term:
+    """Identify a function. The key keeps its variables, even if its law is simplified to false."""
+    described = Function("described", (t.BOOL, *(x.sort for x in variables)), t.BOOL)
+    return t.alpha_normalise(t.apply_function(described, (law, *variables)))
 
 
 def _encode_nonempty(families: Sequence[ElementFamily]) -> Term:
