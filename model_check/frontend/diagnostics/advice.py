@@ -56,6 +56,7 @@ def advise_on_diagnostic(
 
 
 # ------------------------------------------------------------------------------------- loading
+NOT_IN_STAR = ("LinearizationPoints", "ReplicatedLog", "SingleDecision")
 BY_NAME = {
     "Model": "Model(name=..., protocol=..., sizes=...)",
     "Proof": "Proof(name=..., protocol=..., of=...)",
@@ -68,6 +69,8 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
         line = "" if span is None else linecache.getline(span.file, span.line)
         if error.name in ("Node", "Cluster") and f"{error.name}[" in line:  # else it is a sort
             return "add `from ballotproof import Cluster, Node`; `import *` leaves these out"
+        if error.name in NOT_IN_STAR:
+            return f"add `from ballotproof import {error.name}`; `import *` leaves it out"
         return suggest_import(error.name or "")
     if not isinstance(error, TypeError) or span is None:
         return None
