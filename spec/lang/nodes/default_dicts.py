@@ -8,6 +8,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any
 
+from .description import is_node_class
+
 __all__ = ["default_dicts_of", "list_default_dicts", "write_empty_value"]
 
 EMPTY = {
@@ -27,7 +29,7 @@ def write_empty_value(factory: Any) -> str | None:
 def default_dicts_of(cls: Any) -> dict[str, type]:
     """Return the factory of each field of a node class that starts as an empty defaultdict."""
     found: dict[str, Any] = {}
-    for f in dataclasses.fields(cls) if getattr(cls, "__node__", False) else ():
+    for f in dataclasses.fields(cls) if is_node_class(cls) else ():
         with suppress(Exception):  # of the user's factory, which is reported when a node starts
             first = f.default_factory() if callable(f.default_factory) and _may_make(f) else None
             if (
