@@ -8,10 +8,12 @@ from .samples import DATA
 from .verdicts import COMMANDS, verdict_of
 
 RECORDED = json.loads((DATA / "version_7" / "verdicts.json").read_bytes())
+CORRECTED = {"check stages/half_own_requests.py --effort 0.2 --jobs 1 --strict": [12, "one_leader"]}
+"""That release only warned of this protocol, in which four nodes can elect two leaders."""
 
 
 @pytest.mark.slow
 @pytest.mark.nightly(*COMMANDS[3:])
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_verdict_is_as_recorded(command, tmp_path):
-    assert verdict_of(command, tmp_path) == RECORDED[command]
+    assert verdict_of(command, tmp_path) == (RECORDED | CORRECTED)[command]

@@ -67,7 +67,7 @@ def stages_in_json(*words):
     [
         ("figure8_models", 12, "state_machine_safety"),
         ("endless_apply", 15, "BP521"),
-        ("half_own_requests", 15, "were not sampled"),
+        ("half_own_requests", 12, "one_leader violated"),
         ("own_variant", 12, "Id=8"),
         ("permits", 0, "sampled: "),
     ],
@@ -75,6 +75,13 @@ def stages_in_json(*words):
 def test_no_stage_drops_out_in_silence(data, name, code, said):
     result, out = check(data / f"{name}.py", "--strict", "--effort", 0.3)
     assert (result, said in out) == (code, True), out
+
+
+def test_a_size_that_the_requests_do_not_fit_is_named(data, tmp_path):
+    text = (data / "half_own_requests.py").read_text("utf-8")
+    (file := tmp_path / "majority.py").write_text(text.replace(">= len(Id)", "> len(Id)"), "utf-8")
+    result, out = check(file, "--strict", "--effort", 0.3)
+    assert (result, "were not sampled" in out) == (15, True), out
 
 
 @pytest.mark.slow
