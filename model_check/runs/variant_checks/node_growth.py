@@ -384,7 +384,7 @@ class NodeGrowth:
         notes.append(self._format_replay(origin, model, flags))
         found = replace(origin, model=replace(model, name=LARGER_INSTANCE))
         if isinstance(failure, RuntimeErrorWithTrace):
-            if failure.code in CRASHES:
+            if failure.code in CRASHES and "require(" in failure.advice:  # no advice for a node
                 failure.advice = "a running node would crash here; the run below shows the cause"
             failure.instance = "\n".join(
                 [join_words([origin.identity, *overrides.words()]), *notes]

@@ -190,6 +190,10 @@ def test_an_error_and_a_step_invariant_are_found(run):
         ("# counted", "self.votes |= {sender} if 1 // (4 - len(self.votes)) else {sender}"),
     )
     assert (code, "a running node would crash here" in out, "require" in out) == (65, True, False)
+    code, out = run(
+        "check FILE", SAFE, ("# counted", "len(self.votes) < 4 or self.votes.add(sender)")
+    )
+    assert (code, "it has Id=4" in out, "a frozenset cannot change" in out) == (65, True, True), out
     step = (
         "@step_invariant\n    def slow(self, after: 'Election') -> bool:\n        return all("
         "len(self.nodes[n].votes) <= len(after.nodes[n].votes) + 3 for n in Id)"
