@@ -255,7 +255,17 @@ class Lemmas(Neon):
             for k, v in self.nodes[c].votes.items()
         )
 
-    @lemma(uses=["votes_cover", "votes_stored", "votes_true", "led_terms"])
+    @lemma(
+        uses=[
+            "votes_cover",
+            "votes_stored",
+            "votes_true",
+            "led_terms",
+            "terms_begun",
+            "logs_copied",
+            "held_recorded",
+        ]
+    )
     def leaders_cover(self) -> bool:
         return all(
             2 * len({k for k in Keeper if self.covers(k, t, self.led[t], self.begun[t])})
