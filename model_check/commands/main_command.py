@@ -273,6 +273,10 @@ class CommandGroup(click.Group):
 
             for stream in (sys.stdout, sys.stderr):
                 self.escaping.enter_context(escaping_writes(stream, escape_commands))
+        if INVOCATION.wants_json:
+            from ..discovery.importing import diverting_prints_of_imports  # noqa: PLC0415  # as above
+
+            self.escaping.enter_context(diverting_prints_of_imports())
         return name, command, rest
 
     def invoke(self, ctx: click.Context) -> Any:

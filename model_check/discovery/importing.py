@@ -7,7 +7,8 @@ import importlib.util
 import re
 import sys
 import zlib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext, redirect_stdout
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from importlib.util import decode_source
 from pathlib import Path
@@ -32,8 +33,8 @@ from .import_effects import (
 
 __all__ = [
     "IMPORT_OBSERVERS", "PROOFS", "SPEC", "CrossFileInterferenceError", "dotted_module_name",
-    "import_by_path", "import_with_diagnostics", "refuse_cross_file_interference",
-    "refuse_module_name_clash",
+    "diverting_prints_of_imports", "import_by_path", "import_with_diagnostics",
+    "refuse_cross_file_interference", "refuse_module_name_clash",
 ]  # fmt: skip
 
 SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
@@ -235,11 +236,25 @@ def _is_module_name_free(name: str, path: Path) -> bool:
 IMPORT_OBSERVERS: list[Callable[[ModuleType], None]] = []
 """Each is told of every module that the checker asks for, even if it has been loaded before."""
 
+_diverts_prints = False
+
+
+@contextmanager
+def diverting_prints_of_imports() -> Iterator[None]:
+    """Send what imported files print to standard error, while a program reads standard output."""
+    global _diverts_prints  # noqa: PLW0603  # threads and forked workers import too
+    before, _diverts_prints = _diverts_prints, True
+    try:
+        yield
+    finally:
+        _diverts_prints = before
+
 
 def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = None) -> ModuleType:
     """Import a module, and turn any failure into a SpecError with its location."""
     try:
-        module = load()
+        with redirect_stdout(sys.stderr) if _diverts_prints else nullcontext():
+            module = load()
     except (KeyboardInterrupt, BallotproofError) as error:
         if isinstance(error, SpecError) and error.span is None:
             error.span = _user_code_span(error)

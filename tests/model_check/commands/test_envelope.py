@@ -183,3 +183,18 @@ main()
     command = [sys.executable, "-c", program, "wait"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr.strip()) == (130, "interrupted")
+
+
+@pytest.mark.parametrize("command", ["check", "prove", "ci", "list", "simulate --walks 5"])
+def test_what_a_file_prints_at_import_stays_out_of_the_document(command):
+    assert CliRunner().invoke(main, ["new", "noisy"]).exit_code == 0
+    with Path("noisy.py").open("a", encoding="utf-8") as file:
+        file.write("print('hello')\n")
+    result = subprocess.run(
+        [sys.executable, "-m", "ballotproof", *command.split(), "noisy.py", "--json"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert "hello" in result.stderr
+    assert json.loads(result.stdout)["exit_code"] == result.returncode
