@@ -92,8 +92,7 @@ def _is_short_variant(file: Path) -> bool:
 
 
 def _is_helper(variant: Path) -> bool:
-    """Whether another file of the project imports a variant, and so decides how it is checked. Its
-    own test and its saved proof do not count, unless they give it a cluster."""
+    """Whether another file of the project imports a variant, and decides how it is checked."""
     variant = variant.resolve()
     roots = (x for x in variant.parents if (x / "pyproject.toml").is_file() or x == Path.cwd())
     root = next(roots, None)
@@ -102,10 +101,26 @@ def _is_helper(variant: Path) -> bool:
         if other == variant or variant.stem not in text:
             continue
         if any(variant.stem in re.findall(r"\w+", " ".join(x)) for x in IMPORT.findall(text)):
-            is_own = other.stem == f"test_{variant.stem}" or "cluster_for(" in text
-            if "Cluster[" in text or not is_own:
+            if _decides_on_checks(other, text, variant):
                 return True
     return False
+
+
+def _decides_on_checks(importer: Path, text: str, variant: Path) -> bool:
+    """Whether a file that imports a variant gives it a cluster, models, a test or a subclass, or
+    offers it to the users of a package. The variant's own test and its saved proof count only with
+    a cluster. A program that merely uses the variant must not turn its checks off."""
+    if "Cluster[" in text:
+        return True
+    if importer.stem == f"test_{variant.stem}" or "cluster_for(" in text:
+        return False
+    extended = {x for _, bases in BASES.findall(text) for x in re.findall(r"\w+", bases)}
+    return (
+        bool(TEST_FILE.fullmatch(importer.stem) or CLUSTER.search(text))
+        or importer.stem == "__init__"
+        or defines_model_list(importer)
+        or any(name in extended for name, _ in BASES.findall(_source_without_strings(variant)))
+    )
 
 
 def is_toolbox_copy(file: Path) -> bool:

@@ -7,7 +7,10 @@ import pytest
 from ballotproof import check
 from ballotproof.impl.host.nodes.node_class import NodeClass
 from ballotproof.model_check.discovery.discover import find_models, find_protocol, import_file
-from ballotproof.model_check.discovery.specification_files import find_specifications
+from ballotproof.model_check.discovery.specification_files import (
+    find_specifications,
+    is_specification,
+)
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.inference.proof_source import ProofSource
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
@@ -102,6 +105,26 @@ def test_a_project_checks_its_variants_but_not_its_helpers(tmp_path):
     entry = "from ballotproof.spec.nodes.raft import Entry\n\n@record\nclass Mine(Entry): ...\n"
     write(tmp_path, "entries", entry)
     assert [x.stem for x in find_specifications([str(tmp_path)])] == ["eager", "second", "user"]
+
+
+@pytest.mark.parametrize(
+    ("importer", "text", "is_checked"),
+    [
+        ("main", "NODE = Eager", True),
+        ("main", "class Application(dict): ...", True),
+        ("main", "class Second(Eager): ...", False),
+        ("main", "MODELS = []", False),
+        ("main", CLUSTER, False),
+        ("conftest", "", False),
+        ("__init__", "", False),
+    ],
+)
+def test_a_mere_import_does_not_turn_off_the_checks_of_a_variant(
+    importer, text, is_checked, tmp_path
+):
+    variant = write(tmp_path, "eager", EAGER)
+    write(tmp_path, importer, f"from eager import Eager\n{text}\n")
+    assert is_specification(variant) == is_checked
 
 
 def test_a_node_without_a_base_is_told_what_it_lacks(tmp_path):
