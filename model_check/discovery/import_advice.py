@@ -16,6 +16,7 @@ from ...spec.lang.errors import Span
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.source import node_at, tree_of
+from ...spec.lang.values import Sort
 
 __all__ = ["advise_on_import", "advise_on_loading"]
 
@@ -70,6 +71,12 @@ def advise_on_loading(error: BaseException, at: Span | None) -> str | None:
             return f"{mark} is part of the type, as in `count: {mark}[int] = 0`"
         case ast.Call(ast.Name(name)) if is_node_class(names.get(name)):
             return f"name the class without parentheses, `{name}`; the cluster creates its nodes"
+        case ast.Call(ast.Name(name)) if isinstance(error, TypeError) and _is_sort(names.get(name)):
+            return (
+                f"a model gives an element of {name} by its number, from 1, as in "
+                '`constants={"leader": 1}`; a class declares it as '
+                f"`leader = Const[{name}]()`"
+            )
         case ast.Call(ast.Name(name), _, given) if names.get(name) is Model:
             known = [*inspect.signature(Model).parameters]
             if unknown := next((x.arg for x in given if x.arg and x.arg not in known), None):
@@ -83,6 +90,10 @@ def advise_on_loading(error: BaseException, at: Span | None) -> str | None:
             return "write `Node[Id, Message]`, or `Node[Id, Message, Output]` if it has outputs"
         case _:
             return None
+
+
+def _is_sort(value: object) -> bool:
+    return isinstance(value, type) and issubclass(value, Sort)
 
 
 def _list_bases() -> list[str]:

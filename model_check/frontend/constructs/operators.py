@@ -201,6 +201,12 @@ def translate_conditional(
     then, orelse = parts[0], parts[-1]  # the same, if the other is never evaluated
     sort = m.declared.annotations.join(then.sort, orelse.sort)
     sort = sort or _common_sequence_sort(then, orelse)
+    if sort is None and any(isinstance(x.sort, UnorderedListSort) for x in parts):
+        raise m.unsupported_error(
+            node,
+            "a conditional expression that gives a list in no defined order",
+            "compute the result in each branch, as in `max(x) if x else max(y)`",
+        )
     if sort is None:
         raise m.make_error(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)

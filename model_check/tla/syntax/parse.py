@@ -37,7 +37,7 @@ def load_parser() -> Parser:
         import tree_sitter_tlaplus as grammar  # noqa: PLC0415  # likewise
     except ImportError as error:
         raise UsageError(
-            "reading TLA+ needs two more packages: pip install 'ballotproof[tla]'"
+            "reading or writing TLA+ needs two more packages: pip install 'ballotproof[tla]'"
         ) from error
     with warnings.catch_warnings():
         # The grammar passes its language pointer as an integer, which tree-sitter deprecates.

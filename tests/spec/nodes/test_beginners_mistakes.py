@@ -227,3 +227,9 @@ def test_a_name_that_the_star_leaves_out_gets_its_import(name, tmp_path):
     (file := tmp_path / "starred.py").write_text(f"from ballotproof import *\n{name}\n", "utf-8")
     with pytest.raises(SpecError, match=f"add `from ballotproof import {name}`"):
         find_models(str(file))
+
+
+def test_a_called_sort_is_told_how_a_model_names_a_node(tmp_path):
+    (file := tmp_path / "called.py").write_text(f"{HEAD}WITNESS = Id(2)\n", "utf-8")
+    with pytest.raises(SpecError, match="gives an element of Id by its number"):
+        find_models(str(file))
