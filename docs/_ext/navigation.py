@@ -63,7 +63,8 @@ def other_language(app: Sphinx, page: str) -> str:
     if app.config.language == "zh_CN":
         link = f'<a class="reference internal" lang="en" href="{up}../{page}.html">English</a>'
     elif "site" in app.tags:
-        link = f'<a class="reference internal" lang="zh" href="{up}zh_CN/{page}.html">简体中文</a>'
+        name = '<span lang="zh">简体中文</span> (Chinese)'  # not every reader has a font for it
+        link = f'<a class="reference internal" href="{up}zh_CN/{page}.html">{name}</a>'
     else:
         return ""
     return f'<ul><li class="toctree-l1">{link}</li></ul>'
