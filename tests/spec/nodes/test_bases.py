@@ -7,6 +7,8 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.impl.host.nodes.node_class import NodeClass
+from ballotproof.model_check.runs.proving import proof_failures
+from ballotproof.model_check.runs.proving.proofs import ProofRun
 from ballotproof.running import InvalidUsage, LocalCluster, NoAnswer
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.nodes import lease, paxos, progress, raft
@@ -167,6 +169,20 @@ def test_prove_names_an_unreadable_loop_without_a_search_for_lemmas(tmp_path):
     code, said = run_here(["prove", "coins.py", "--jobs", "1"], tmp_path)
     assert (code, "coins.py:9:15: the rounds of this loop" in said) == (14, True), said
     assert ["no lemma can help" in said, "larger --time" in said] == [True, False]
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+def test_the_report_of_a_stopped_proof_builds_no_formula(is_late, tmp_path, monkeypatch):
+    """That can take minutes, and the time limit would then kill the report."""
+    built, attempt = [], ProofRun._attempt
+    monkeypatch.setattr(proof_failures, "list_forgotten_loops", lambda x: built.append(x) or {})
+    monkeypatch.setattr(ProofRun, "_attempt", lambda *x: replace(attempt(*x), timed_out=is_late))
+    lemmas = "from coins import *\nfrom ballotproof import lemma\n\nclass Lemmas(Coins):\n"
+    lemmas += "    @lemma\n    def nothing(self) -> bool:\n        return True\n"
+    (tmp_path / "coins.py").write_text(COINS, "utf-8")
+    (tmp_path / "lemmas.py").write_text(lemmas, "utf-8")
+    code, said = run_here(["prove", "lemmas.py", "--jobs=1", "--cell=nothing"], tmp_path)
+    assert (code, bool(built)) == (14, not is_late), said
 
 
 def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):
