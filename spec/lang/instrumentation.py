@@ -372,8 +372,8 @@ def _prepare_draws(function: ast.FunctionDef) -> None:
         for name, part in ast.iter_fields(node):
             if isinstance(part, ast.expr) and part in sources:
                 setattr(node, name, _call(IN_KEY_ORDER, [part], part))
-            elif isinstance(node, ast.Call) and name == "args" and part and part[0] in sources:
-                part[0] = _call(IN_KEY_ORDER, [part[0]], part[0])
+        if isinstance(node, ast.Call) and node.args and node.args[0] in sources:
+            node.args[0] = _call(IN_KEY_ORDER, [node.args[0]], node.args[0])
     blocks = (getattr(x, name, None) for x in ast.walk(function) for name in ("body", "orelse"))
     for block in [x for x in blocks if isinstance(x, list)]:
         for statement in list(block):
@@ -401,31 +401,30 @@ def _aliases_of_implies(method: Callable[..., Any]) -> frozenset[str]:
 def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
     """Add the run-time support of instrumented code to a method's globals, and return them."""
     names: dict[str, Any] = method.__globals__
-    names.update(
-        {
-            CHECKED_INDEX: checked_index,
-            CHECKED_SLICE: checked_slice,
-            CHECKED_TARGET: checked_target,
-            ENTER_RECURSION: enter_recursive_call,
-            ITERATIONS: count_iterations,
-            CHOSEN_FIRST: chosen_first,
-            BEST_ELEMENTS: best_elements,
-            INTERVAL: _interval,
-            ONLY_BEST: only_best,
-            EQUAL_VALUES: require_equal_values,
-            MARK_TIED: mark_tied_counts,
-            REFUSE_TIED: refuse_tied,
-            FIRST_MATCH: first_match,
-            ENTRIES: dict_without_ties,
-            NEW_DICT: dict,
-            GLOBALS: globals,
-            SORT: sort_without_ties,
-            TIED_ROUNDS: refuse_tied_rounds,
-            PREPARE_DRAW: prepare_draw,
-            IN_KEY_ORDER: in_key_order,
-            SILENCE: silence_in_model,
-        }
-    )
+    support: dict[str, Any] = {  # without the annotation, pyright does not finish
+        CHECKED_INDEX: checked_index,
+        CHECKED_SLICE: checked_slice,
+        CHECKED_TARGET: checked_target,
+        ENTER_RECURSION: enter_recursive_call,
+        ITERATIONS: count_iterations,
+        CHOSEN_FIRST: chosen_first,
+        BEST_ELEMENTS: best_elements,
+        INTERVAL: _interval,
+        ONLY_BEST: only_best,
+        EQUAL_VALUES: require_equal_values,
+        MARK_TIED: mark_tied_counts,
+        REFUSE_TIED: refuse_tied,
+        FIRST_MATCH: first_match,
+        ENTRIES: dict_without_ties,
+        NEW_DICT: dict,
+        GLOBALS: globals,
+        SORT: sort_without_ties,
+        TIED_ROUNDS: refuse_tied_rounds,
+        PREPARE_DRAW: prepare_draw,
+        IN_KEY_ORDER: in_key_order,
+        SILENCE: silence_in_model,
+    }
+    names.update(support)
     return names
 
 
