@@ -98,7 +98,7 @@ lint: $(READY_DEV)  ## ruff: rules and format (1 s)
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 
-types: mypy pyright  ## mypy --strict and pyright, on the source (over a minute)
+types: mypy pyright  ## mypy --strict and pyright, on the source (several minutes)
 
 mypy: $(READY_DEV)
 	$(BIN)/mypy

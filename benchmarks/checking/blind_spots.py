@@ -31,8 +31,9 @@ from ballotproof.spec.lang.reflection_cache import caching_reflection
 def describe_change(name: str, old: Any, new: Any) -> str:
     if isinstance(old, Sized) and isinstance(new, Sized):
         old, new = len(old), len(new)
-    is_number = type(old) is int and type(new) is int and old != new
-    return name + (("+" if new > old else "-") if is_number else "")
+    if type(old) is int and type(new) is int and old != new:
+        return name + ("+" if new > old else "-")
+    return name
 
 
 def record_kinds(graph: LocalGraph) -> set[str]:

@@ -140,7 +140,8 @@ def _as_slots(cell: Cell | None) -> dict[int, Any] | None:
     """Return a dict whose keys are ints, which a state stores as a set of pairs; else None."""
     if cell is None or not cell.text.startswith("{") or not isinstance(cell.value, Iterable):
         return None
-    pairs = [*(cell.value.items() if hasattr(cell.value, "items") else cell.value)]
+    items = getattr(cell.value, "items", None)
+    pairs = [*(cell.value if items is None else items())]
     is_dict = all(type(x) is tuple and len(x) == 2 and type(x[0]) is int for x in pairs)
     return dict(pairs) if is_dict and len(dict(pairs)) == len(pairs) else None
 

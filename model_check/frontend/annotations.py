@@ -378,7 +378,7 @@ def _refuse_class_with_behaviour(cls: type[Any], *, may_extend: bool) -> None:
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=found)
         raise error.advised(RECORD_BASE_ADVICE)
     if getattr(cls, "__record__", False):
-        for f in fields(cls):
+        for f in fields(cls):  # pyright: ignore[reportArgumentType]  # a record is a dataclass
             if not (f.compare and f.init):
                 found = f"special treatment of the field {f.name}"
                 raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(

@@ -197,7 +197,8 @@ def _match_assignments(
     known: dict[str, ast.expr],
     block: Sequence[ast.stmt],
 ) -> ChoiceLoop | None:
-    pairs, is_default = list[tuple[ast.expr, ast.expr]](), False
+    pairs: list[tuple[ast.expr, ast.expr]] = []
+    is_default = False
     for s in block:
         match s:
             case ast.Assign([ast.Name() | ast.Attribute(ast.Name()) | ast.Subscript() as x], value):
@@ -205,7 +206,8 @@ def _match_assignments(
             case ast.Expr(ast.Call(ast.Attribute(of, "setdefault"), [k, value], [])) if not block[
                 1:
             ]:
-                pairs, is_default = [(locate(ast.Subscript(of, k, ast.Store()), s), value)], True
+                pairs = [(locate(ast.Subscript(of, k, ast.Store()), s), value)]
+                is_default = True
             case _:
                 return None
     targets, values = ([substitute(x[i], known) for x in pairs] for i in (0, 1))

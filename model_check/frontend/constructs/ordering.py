@@ -186,7 +186,7 @@ def _find_ordered_prefix(m: MethodContext, value: n.Expr) -> Key | None:
     m.note_stricter()  # Python does not compare each two
 
     def prefix(x: n.Expr) -> n.Expr:
-        first = (tuple_items(x) or ())[:count]
+        first = [*(tuple_items(x) or ())][:count]
         return make_tuple(*first) if first[1:] else first[0]
 
     return prefix

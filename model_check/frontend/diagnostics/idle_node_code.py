@@ -47,7 +47,7 @@ def warn_of_idle_node_code(cluster: type[Any]) -> Warnings:
     # A misspelt override may call `super()` by its own wrong name, which is no use of it.
     named = {x for f in functions for x in names_in(f.__code__) if x != f.__name__}
     for role in roles:
-        for cls in filter(is_users, role.__mro__):
+        for cls in (x for x in role.__mro__ if is_users(x)):
             with suppress(SpecError):  # it has no source text
                 yield from _warn_of_members(cluster, role, cls, named)
                 yield from _warn_of_constants(role, cls)

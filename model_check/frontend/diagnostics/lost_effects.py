@@ -48,7 +48,7 @@ def warn_of_lost_effects(
     if method.name == "on_request" and getattr_static(role, "on_request") is own:
         found += _find_unsent_requests(role, method, names)
     for node, message, advice in found:
-        at = name_span(file, node) if node is method else span_in(file, node)
+        at = name_span(file, method) if node is method else span_in(file, node)
         yield UnusedCodeWarning(message, at, advice, urgent=True)
 
 

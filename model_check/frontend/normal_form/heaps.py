@@ -61,7 +61,7 @@ def expand_heap_operations(tree: Function, method: Callable[..., Any], versions:
             ast.copy_location(x, call)
             if isinstance(x, ast.Name):
                 x.id = names.get(x.id, x.id)
-        given = dict(zip(("heap", "given"), call.args, strict=False))
+        given: dict[str, ast.expr] = dict(zip(("heap", "given"), call.args, strict=False))
         body = rewrite(
             code.body, lambda x: substitute(x, given) if isinstance(x, ast.Name) else None
         )

@@ -300,7 +300,7 @@ class SmallWorld:
                 rows = self._rows[atom.function]
                 choices.append([{x: row[1 + atom.args.index(x)] for x in own} for row in rows])
                 left = [x for x in left if x not in own]
-        choices += [[{x: value} for value in self.elements(x.sort)] for x in left]
+        choices.extend([{x: value} for value in self.elements(x.sort)] for x in left)
         return [{x: y for part in each for x, y in part.items()} for each in product(*choices)]
 
     def _format(self, f: Term) -> str:

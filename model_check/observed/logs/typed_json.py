@@ -328,7 +328,8 @@ class TypedJson:
         if cls in (*SETS, *SEQUENCES) and isinstance(data, list):
             return cls([*map(self.decode, data, _item_types(kind, data))])
         if _is_named(cls) and isinstance(data, str):
-            known = getattr(cls, "__members__", {}).get(data, self._elements_by_name(cls).get(data))
+            elements = self._elements_by_name(cls)  # pyright: ignore[reportArgumentType]  # it is a class
+            known = getattr(cls, "__members__", {}).get(data, elements.get(data))
             if known is not None:
                 return known
         if cls is bytes and isinstance(data, str):

@@ -61,7 +61,7 @@ def advise_on_growing_field(cluster: type[Any]) -> str | None:
     role, *others = roles_of(cluster)
     bounds = [x.__code__ for x in methods_of(cluster, "constraint").values()]
     bounded = {x for code in bounds for x in names_in(code)}
-    own = [*filter(is_users, role.__mro__)]
+    own = [x for x in role.__mro__ if is_users(x)]
     text = "".join(ast.unparse(class_ast(x)[1]) for x in own)
     for name in (x for cls in own for x in annotated_names(cls)):
         grows = re.search(rf"self\.{name}( \+= | = self\.{name} \+ |\.append\()", text)

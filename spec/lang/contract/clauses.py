@@ -135,7 +135,7 @@ class Validity(Protocol):
         """An applied command was submitted. A no-op or a configuration has the command None."""
         return all(self._is_submitted(a) for _, a in self.outputs if isinstance(a, Applied))
 
-    def _is_submitted(self, applied: Applied) -> bool:
+    def _is_submitted(self, applied: Applied) -> bool:  # pyright: ignore[reportInvalidTypeForm]  # bound for each protocol
         command = command_of(applied)
         return not isinstance(command, Command) or self._was_submitted(command)
 
