@@ -32,7 +32,7 @@ REDISCOVERED = {
 
 
 def test_a_slice_of_the_soak(sample: bool) -> None:
-    counts = Counter(outcome for seed in range(30 if sample else 150) for outcome in outcomes(seed))
+    counts = Counter(outcome for seed in range(30 if sample else 170) for outcome in outcomes(seed))
     # Lower bounds, because the mutants of shipped specifications change with those.
     assert counts["accepted"] >= (10 if sample else 75), counts
     assert counts["refused"] >= (5 if sample else 50), counts
