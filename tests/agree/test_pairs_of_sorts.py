@@ -90,3 +90,9 @@ def test_every_pair(use):
 @pytest.mark.parametrize("among", ["b", "b[1:]", "{b[0]}", "range(b[1])"])
 def test_a_collection_is_evaluated_though_none_is_never_in_it(b, among):
     assert agreed("int | None", b, f"require(a in {among})")
+
+
+@pytest.mark.parametrize("use", ["a <= b", "b > a", "a < (1, b[0])"])
+def test_a_sequence_that_may_hold_none_has_no_order(use):
+    assert not agreed("tuple[int, ...]", "tuple[int | None, ...]", f"require({use})")
+    assert agreed("tuple[int, ...]", "tuple[int, ...]", f"require({use})")

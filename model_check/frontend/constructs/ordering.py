@@ -29,7 +29,7 @@ from ..builders import (
     unwrap_from_option,
     wrap_in_option,
 )  # fmt: skip
-from ..coercion import make_nonempty_test, try_coerce, unwrap_with_none_check
+from ..coercion import join_sorts, make_nonempty_test, try_coerce, unwrap_with_none_check
 from ..context import MethodContext
 from ..diagnostics.special_methods import has_generated_order
 from ..dispatch import register_builtin, translate_expression, translate_immutable_value
@@ -144,6 +144,10 @@ def make_sequence_comparison(
         return None
     if list_comparable_parts(m, n.Var("item", sort.of)) is None:
         return None
+    given = [x.sort.of for x in (a, b) if isinstance(x.sort, ir.SeqSort)]
+    given += [item.sort for x in (a, b) for item in tuple_items(x) or ()]
+    if any(join_sorts(sort.of, x) not in (None, sort.of) for x in given):
+        return None  # its conversion would fail at a None that Python may never compare
     i, j = (fresh_variable(scope, name, ir.INT, at) for name in "ij")
 
     def below(x: n.Var, end: n.Expr) -> tuple[n.Generator]:
