@@ -110,7 +110,7 @@ class Lockstep:
         journal, send = TraceFileWriter(None, None, disk.state.stamp), partial(self.send, n)
         self.hosts.pop(n, None)
         identity = ClusterIdentity("test")
-        given = Environment(n, 3, disk, journal, send, self.errors.append, 1.0, identity, new)
+        given = Environment(n, 3, disk, journal, send, self.errors.append, 1e6, identity, new)
         host = self.hosts[n] = NodeHost(self.code, given)
         action = "restart" if not new else "start" if hasattr(self.states[0], "start") else None
         if action:
