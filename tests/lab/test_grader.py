@@ -120,7 +120,9 @@ def test_another_process_gives_the_same_run(tmp_path):
     """This solution loops over sets of nodes, whose order differs between processes."""
     target = write_mistake("reuses_probe", tmp_path)
     runs = [command(tmp_path, "check", target, PYTHONHASHSEED=x) for x in "12"]
-    one, other = ([y for y in x.stdout.splitlines() if "states/s" not in y] for x in runs)
+    one, other = (
+        re.sub(r"(?m)(transitions), .* s\b.*$", r"\1", x.stdout).splitlines() for x in runs
+    )
     assert one == other
     assert one[0].startswith("linearizable violated")
 
