@@ -92,7 +92,7 @@ def test_it_prints_what_the_command_prints(tmp_path: Path) -> None:
     printed, said = str(check(Lease, {Client: 2})).splitlines(), run.stdout.splitlines()
     assert said.pop().startswith("  next: ")
     begin = printed.index("  0  initial state")
-    same = [i for i, line in enumerate(said) if "states/s" not in line and "stated at" not in line]
+    same = [i for i, x in enumerate(said) if " transitions, " not in x and "stated at" not in x]
     assert len(printed) == len(said)
     assert [printed[i] for i in same if i >= begin] == [said[i] for i in same if i >= begin]
 
