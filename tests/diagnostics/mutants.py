@@ -250,6 +250,8 @@ def _change_list(root: ast.AST, rng: random.Random) -> None:
         for name, value in ast.iter_fields(node)
         if isinstance(value, list) and value and name not in ("body", "orelse", "ops", "targets")
     ]
+    if not lists:
+        return
     chosen = rng.choice(lists)
     i, j = rng.randrange(len(chosen)), rng.randrange(len(chosen))
     match rng.randint(0, 2):
