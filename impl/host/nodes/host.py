@@ -216,8 +216,8 @@ class NodeHost(RequestHost[Node[Any, Any]]):
 
     def _needs_objects(self, found: Departure) -> bool:
         """Whether ``check`` tells some values from their copies. In the language it does so only
-        for a Counter or a defaultdict."""
-        if found and self.code.has_other_dicts:
+        for a Counter or a defaultdict, and if a later step may change an object of two fields."""
+        if found and (self.code.has_other_dicts or self.code.may_share_objects):
             return True
         if not found or (refusal := self.code.refusal) is None:
             return False

@@ -26,6 +26,7 @@ from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.nodes.extensions import find_extensions
 from ....spec.lang.nodes.roles import describe_roles, node_fields
 from ....spec.lang.nodes.variants import cluster_for, implying_node, variants_in
+from ....spec.lang.reflection_cache import caching_reflection
 from ....spec.lang.source import class_span, valid_hints_and_errors
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
@@ -194,16 +195,29 @@ class NodeClass:
         cluster = self.cluster_class or cluster_of(*self.classes)
         return self.find_model() or Model(name=self.cls.__name__, protocol=cluster)
 
-    @cached_property
+    @property
     def refusal(self) -> SpecError | None:
         """Why the front end does not accept the code, if it does not."""
-        from ....model_check.frontend.read import read  # noqa: PLC0415  # slow to load
+        return self._refusal_and_sharing[0]
 
-        try:
-            read((model := self.make_model()).protocol, model)
-        except SpecError as error:
-            return error
-        return None
+    @property
+    def may_share_objects(self) -> bool:
+        """Whether the code is translated, but two fields may share an object that a later step
+        changes. Then ``check`` runs it as plain Python, where both fields show that change."""
+        return self._refusal_and_sharing[1]
+
+    @cached_property
+    def _refusal_and_sharing(self) -> tuple[SpecError | None, bool]:
+        # These modules are slow to load.
+        from ....model_check.checking.plain_python import find_shared_object  # noqa: PLC0415
+        from ....model_check.frontend.read import read  # noqa: PLC0415
+
+        with caching_reflection():  # one translation answers both questions
+            try:
+                read((model := self.make_model()).protocol, model)
+            except SpecError as error:
+                return error, False
+            return None, find_shared_object(model) is not None
 
     @cached_property
     def has_other_dicts(self) -> bool:

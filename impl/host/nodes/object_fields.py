@@ -1,8 +1,9 @@
 """Run each handler as a transaction on fields that are any graph of objects, as plain Python does.
 
 :mod:`.transactions` is faster, but keeps a tree of the declared classes. Code that the front end
-does not accept is checked with its sharing and its exact classes, so it gets this module instead,
-as soon as that makes a difference. Each step then looks at every mutable object of the node.
+does not accept, or whose fields share an object across steps, is checked with its sharing and its
+exact classes. So it gets this module instead, as soon as that makes a difference. Each step then
+looks at every mutable object of the node.
 """
 
 from __future__ import annotations

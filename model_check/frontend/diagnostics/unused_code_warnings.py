@@ -89,7 +89,7 @@ def warn_of_cross_step_aliases(model: Model) -> Iterator[UnusedCodeWarning]:
             advice = f"give each key its own: `Map({{k: {filled[2]} for k in {filled[1]}}})`"
         yield UnusedCodeWarning(
             f"{places} may now share a {x.shown}, which line {x.changed.line} changes in place: "
-            "each was checked with its own copy, but a running program would share it",
+            "translated code has a copy for each, but a running program would share it",
             x.stored,
             advice,
             urgent=True,

@@ -194,10 +194,10 @@ class Hosted:
         return [*self.outputs]
 
 
-async def compare(seed, folder):
+async def compare(seed, folder, generate=generate):
     """Return whether the host ends with a graph of objects, and not with a tree."""
     rng = Random(seed)
-    (file := folder / f"three_ways_{seed}.py").write_text(generate(rng))
+    (file := folder / f"three_ways_{seed}_{folder.name}.py").write_text(generate(rng))
     code = node_class.NodeClass(str(file), 2)
     model, steps = code.find_model(), []
     with model.universe() as universe:
@@ -231,3 +231,57 @@ def test_the_tables_a_plain_object_and_the_host_agree(seeds, tmp_path, monkeypat
     if seeds.start:  # the nightly case
         seeds = rotate(seeds)
     assert {asyncio.run(compare(seed, tmp_path)) for seed in seeds} == {False, True}
+
+
+SHARES = """
+from collections import Counter
+from ballotproof import Cluster, Durable, Model, Node, Sort, record
+
+class Id(Sort): ...
+@record
+class Note:
+    n: int
+
+class Peer(Node[Id, Note, int]):
+    a: Durable[{kind}] = {empty}
+    b: {second} = {empty}
+    def on_request(self, request: int) -> None:
+        if request == 0:
+            self.a = self.b{copy}
+        else:
+            {change}
+        self.output(100 * len(self.a) + len(self.b))
+    def on_message(self, sender: Id, message: Note) -> None:
+        pass
+
+class Peers(Cluster[Peer]):
+    def requests(self, node: Id) -> frozenset[int]:
+        return frozenset(range(3))
+
+MODELS = [Model(name="m", protocol=Peers, sizes={{Id: 2}})]
+"""
+CONTAINERS = {
+    "list[int]": ("[]", "self.b.append(request)"),
+    "set[int]": ("set()", "self.b.add(len(self.b))"),
+    "dict[int, int]": ("{}", "self.b[len(self.b)] = request"),
+    "Counter[int]": ("Counter()", "self.b[len(self.b)] += 1"),
+}
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("copy", ["", ".copy()"], ids=["shared", "copied"])
+@pytest.mark.parametrize("second", ["{}", "Durable[{}]"], ids=["volatile", "durable"])
+@pytest.mark.parametrize("kind", CONTAINERS)
+def test_translated_code_shares_an_object_on_the_host_as_it_does_in_check(
+    kind, second, copy, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(node_class, "SORT_SIZE", 1)
+    monkeypatch.setattr(validation, "LEAST_STEPS", 10)
+    empty, change = CONTAINERS[kind]
+    text = SHARES.format(
+        kind=kind, second=second.format(kind), empty=empty, change=change, copy=copy
+    )
+    ends = {asyncio.run(compare(seed, tmp_path, lambda _: text)) for seed in range(3)}
+    assert (True in ends) == (not copy)
+    code = node_class.NodeClass(str(next(tmp_path.glob("*.py"))), 2)
+    assert (code.refusal, code.may_share_objects) == (None, not copy)

@@ -171,8 +171,10 @@ def small_sorts(monkeypatch):
 
 @pytest.fixture(autouse=True)
 def values_of_the_language(monkeypatch):
-    """The cluster model copies what two places share, and so does the host of translated code."""
-    monkeypatch.setattr(NodeClass, "refusal", None)
+    """The cluster model copies what two places share, and so does a host that keeps a tree.
+    `test_three_ways.py` compares the host that keeps shared objects with plain Python."""
+    monkeypatch.setattr(NodeClass, "_refusal_and_sharing", (None, False))
+    monkeypatch.setattr(NodeClass, "has_other_dicts", False)
 
 
 def run_generated(seed, folder):
