@@ -186,6 +186,8 @@ def _replace_expression(
     root: ast.AST, names: list[str], fields: list[str], rng: random.Random
 ) -> None:
     places = _places(root, ast.expr)
+    if not places:
+        return
     place = rng.choice(places)
     if rng.random() < 0.5:
         _set(place, copy.deepcopy(_get(rng.choice(places))))
@@ -226,6 +228,8 @@ def _change_block(root: ast.AST, names: list[str], fields: list[str], rng: rando
 
 def _rename(root: ast.AST, names: list[str], fields: list[str], rng: random.Random) -> None:
     nodes = [x for x in ast.walk(root) if isinstance(x, ast.Name | ast.Attribute | ast.arg)]
+    if not nodes:
+        return
     match rng.choice(nodes):
         case ast.Name() as name:
             name.id = rng.choice(names)
