@@ -20,6 +20,7 @@ from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.proving import infer, log_proofs, proof_subject
+from ballotproof.model_check.runs.proving.log_proofs import EFFORTS
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.runs.stages import bug_search
 from ballotproof.proofs.replicated_log import nodes_raft
@@ -171,7 +172,8 @@ def test_a_recovery_is_proved_unless_it_takes_an_old_answer(prove_edit):
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_followers_that_pull_are_proved_unless_they_commit_on_any_branch(prove_edit, monkeypatch):
-    monkeypatch.setattr(log_proofs, "EFFORTS", (1, 1))
+    """Both get every round that `prove` makes."""
+    monkeypatch.setattr(log_proofs, "EFFORTS", EFFORTS)
     assert prove_edit("mongodb").code == 0
     branch = "if point.term == self.last().term"
     with pytest.raises(GaveUpError):
