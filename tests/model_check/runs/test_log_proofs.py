@@ -276,16 +276,6 @@ def test_a_leader_may_be_known_only_by_its_name(tmp_path):
     assert run.exit_code == 0, run.output
 
 
-@pytest.mark.slow
-@pytest.mark.nightly
-def test_the_advice_on_the_loop_of_pmax_leads_to_a_proof(tmp_path):
-    refused = Path(copy("paper_pmmc", tmp_path))
-    (advised,) = re.findall(r"= write `(.*)`, where", command("prove", refused).output)
-    (loop,) = re.findall(r"for pv in self\.pvalues: .*\n.*\n.*", refused.read_text())
-    run = command("prove", copy("paper_pmmc", tmp_path, loop, advised), "--jobs=1")
-    assert run.exit_code == 0, run.output
-
-
 OTHERS = [
     "mongodb",
     "multi_paxos",
@@ -310,6 +300,7 @@ OTHERS = [
     "raft_observers",
     "lab_paxos_2",
     "paxos_two_dicts",
+    "paper_pmmc",
 ]
 
 
