@@ -181,6 +181,18 @@ def test_followers_that_pull_are_proved_unless_they_commit_on_any_branch(prove_e
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.xfail(
+    raises=GaveUpError,
+    strict=True,
+    reason="the second round gives more resources only to the first hard set of hypotheses",
+)
+def test_followers_that_pull_are_proved_in_two_rounds(prove_edit, monkeypatch):
+    monkeypatch.setattr(log_proofs, "EFFORTS", (1, 1))
+    assert prove_edit("mongodb").code == 0
+
+
+@pytest.mark.slow
 def test_the_inferred_proof_of_a_base_holds():
     """All variants of the base start from this proof, so an outdated one slows each of them."""
     file = Path(inspect.getfile(nodes_raft))
