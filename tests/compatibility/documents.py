@@ -65,7 +65,7 @@ COMMANDS["version_6"] = (
     "check halves.py --effort 0.01 --jobs 1",
 )
 
-COMMANDS["version_7"] = COMMANDS["version_6"]
+COMMANDS["version_8"] = COMMANDS["version_7"] = COMMANDS["version_6"]
 
 AS_THEY_ARE = {"constants", "fired", "lemmas", "quorums", "sizes", "tool", "trace", "versions"}
 """Objects whose keys are names, or that have a format of their own."""

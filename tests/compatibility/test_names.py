@@ -107,7 +107,7 @@ def test_every_public_name_is_there(version, monkeypatch):
     assert list(lost((DATA / version / "names.txt").read_text(encoding="utf-8"))) == []
 
 
-@pytest.mark.parametrize("version", ["version_5", "version_6", "version_7"])
+@pytest.mark.parametrize("version", ["version_5", "version_6", "version_7", "version_8"])
 def test_public_lists_keep_their_lengths_and_the_order_of_their_models_and_proofs(version):
     before = (DATA / version / "lists.txt").read_text(encoding="utf-8").splitlines()
     assert list(listing(version)) == before

@@ -6,7 +6,7 @@ from .programs import recorded, result_of
 
 
 def cases():
-    for version in ("version_4", "version_5", "version_6", "version_7"):
+    for version in ("version_4", "version_5", "version_6", "version_7", "version_8"):
         for command in recorded(version):
             marks = []
             if command.startswith(("prove raft", "prove decree")):

@@ -1,4 +1,4 @@
-"""The proofs and certificates that versions 3 to 7 wrote are still accepted."""
+"""The proofs and certificates that versions 3 to 8 wrote are still accepted."""
 
 import shutil
 import subprocess
@@ -12,7 +12,8 @@ from .samples import copied, run
 
 
 @pytest.fixture(
-    autouse=True, params=["version_3", "version_4", "version_5", "version_6", "version_7"]
+    autouse=True,
+    params=["version_3", "version_4", "version_5", "version_6", "version_7", "version_8"],
 )
 def _in_a_copy_of_the_samples(tmp_path, request):
     with copied(tmp_path, request.param):

@@ -30,6 +30,7 @@ def test_their_imports_work():
         "library_names/5cf30045_proof_imports.txt",
         "version_6/proof_imports.txt",
         "version_7/proof_imports.txt",
+        "version_8/proof_imports.txt",
     ],
 )
 def test_every_name_that_a_saved_proof_may_import_is_there(file):

@@ -5,7 +5,13 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-RELEASES = {"0.2.0": "fe097911", "0.3.0": "5cf30045", "0.4.0": "9d369fa8", "0.5.0": "ced219ac"}
+RELEASES = {
+    "0.2.0": "fe097911",
+    "0.3.0": "5cf30045",
+    "0.4.0": "9d369fa8",
+    "0.5.0": "ced219ac",
+    "0.6.0": "bbb9161a",
+}
 """The commit of each. Add a release here when the next one begins."""
 FOLDERS = ("src", "impl", "model_check", "proofs", "spec")
 
