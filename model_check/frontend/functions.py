@@ -14,7 +14,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain, rebinds_name
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
-from ...spec.lang.node import HANDLERS, received_types
+from ...spec.lang.node import HANDLERS, node_types, received_types
 from ...spec.lang.nodes.description import is_cluster, is_model_method, is_node_class
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.resolution import is_private_name
@@ -224,19 +224,21 @@ def note_argument_sorts_for_inference(
         if hint is not None and ir.record_alternatives(sort):
             declared = m.declared.annotations.translate_value_type(hint, m.error_factory(node))
             if not is_subsort(sort, declared) and (
-                _is_handler(m, m.callee) or _passes_on_messages(m, callee, sort, node)
+                _is_handler(m, m.callee) or _passes_on_inputs(m, callee, sort, node)
             ):
                 record_possible_sort(m.declared.annotations, function, names[-1], sort)
 
 
-def _passes_on_messages(m: MethodContext, callee: Callee, sort: ir.Sort, call: ast.Call) -> bool:
-    """In ``class Both(First, Second)``, the ``on_message`` of ``First`` also gets the messages that
-    only ``Second`` declares. Return whether the cluster model makes such a call."""
-    if callee.receiver is None or callee.function.__name__ != "on_message":
+def _passes_on_inputs(m: MethodContext, callee: Callee, sort: ir.Sort, call: ast.Call) -> bool:
+    """In ``class Both(First, Second)``, the handlers of ``First`` also get the messages and
+    requests that only ``Second`` declares. Return whether the cluster model makes such a call."""
+    handler = callee.function.__name__
+    if callee.receiver is None or handler not in ("on_message", "on_request"):
         return False
     annotations = m.declared.annotations
     cls: Any = annotations.python_class_of_sort(callee.receiver)
-    if (taken := union_of(received_types(cls))) is None or not is_model_method(m.method):
+    taken = union_of(received_types(cls)) if handler == "on_message" else node_types(cls).request
+    if taken is None or not is_model_method(m.method):
         return False
     return is_subsort(sort, annotations.translate_value_type(taken, m.error_factory(call)))
 

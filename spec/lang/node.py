@@ -18,6 +18,7 @@ from contextlib import contextmanager
 from difflib import get_close_matches
 from enum import Enum
 from inspect import unwrap
+from itertools import pairwise
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, dataclass_transform, get_args
 
@@ -310,7 +311,7 @@ def node_types(cls: type[Any]) -> NodeTypes:
             advice = f"write `def {name}({', '.join(('self', *parameters))})`, with types"
             raise _error(cls, f"has the wrong parameters for {name}()", advice, name)
     _refuse_uncalled_handlers(cls)
-    timer, request = _input_type(cls, "on_timeout"), _input_type(cls, "on_request")
+    timer, request = _input_type(cls, "on_timeout"), _unite_requests(cls)
     message = _with_records(message, received_types(cls))
     output = None if output is Any else _with_records(output, _added_outputs(cls))
     return NodeTypes(ids, message, timer, request, output)
@@ -334,6 +335,26 @@ def received_types(cls: type[Any]) -> Iterator[Any]:
         hints, _ = valid_hints_and_errors(method)
         for name in method.__code__.co_varnames[2:3]:
             yield from alternatives(hints.get(name))
+
+
+def _unite_requests(cls: type[Any]) -> Any:
+    """Return the type of a node's requests. In ``class Both(First, Second)``, it has those of both
+    handlers, if the first passes requests on. A handler replaces the requests of the classes that
+    its own class extends."""
+    if (own := _input_type(cls, "on_request")) in (None, Any, object):
+        return own
+    owners = [x for x in cls.__mro__ if "on_request" in vars(x) and x is not Node]
+    kinds = [own]
+    for earlier, owner in pairwise(owners):
+        methods = methods_in_class_body(earlier).values()
+        if not any("on_request" in names_in(unwrap(x).__code__) for x in methods):
+            break
+        if not any(owner in x.__mro__[1:] for x in owners):
+            method = unwrap(vars(owner)["on_request"])
+            hints, _ = valid_hints_and_errors(method)
+            kinds += (hints.get(name) for name in method.__code__.co_varnames[1:2])
+    added = [x for x in kinds[1:] if x not in (None, Any, object)]
+    return union_of([own, *added]) if added else own
 
 
 def _added_outputs(cls: type[Any]) -> Iterator[Any]:
