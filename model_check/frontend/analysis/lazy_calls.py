@@ -9,7 +9,6 @@ from __future__ import annotations
 import ast
 
 from ....spec.lang.errors import SpecError
-from ....spec.lang.source import method_ast
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.object_fields import attributes_read, split_object_fields
@@ -36,9 +35,7 @@ def lazy_call_error(m: MethodContext, node: ast.AST) -> SpecError:
 def returns_list_instead(m: MethodContext, callee: Callee) -> bool:
     """Return whether a function is translated in a normal form that replaces its lazy result."""
     function = callee.function
-    return function in m.declared.annotations.normal_forms and is_lazy_function(
-        method_ast(function)
-    )
+    return function in m.declared.annotations.normal_forms and is_lazy_function(function)
 
 
 def check_lazy_call(m: MethodContext, callee: Callee, node: ast.Call, call: n.Call) -> None:

@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+import ast
+from collections import defaultdict
+
+from ....spec.lang.callees import named_objects, names_in, reachable_functions
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.source import method_ast
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..coercion import strip_optional
@@ -22,4 +27,33 @@ def translate_lookup_test(
     test = node.by_key if is_keyed else node.by_position if isinstance(sort, ir.SeqSort) else None
     if test is None:
         raise m.make_error(Diagnostic.STATEMENT, node, statement="try")
+    if is_keyed and node.reads_entry and _may_be_default_dict(m, node.of):
+        what = "`try` around a lookup in what may be a defaultdict, which raises no KeyError,"
+        raise m.unsupported_error(node, what, "test `key in ...` instead")
     return translate_condition(m, test, scope)
+
+
+def _may_be_default_dict(m: MethodContext, of: ast.expr) -> bool:
+    """The sort of a dict does not tell, and a defaultdict can be passed on. So in a protocol that
+    has one, only a field that is never assigned anything but a new dict is known to be plain."""
+    fields = {name for x in m.declared.annotations.default_dicts.values() for name in x}
+    functions = reachable_functions(m.declared.protocol)
+    if not fields and not any(x is defaultdict for f in functions for x in named_objects(f)):
+        return False
+    if not isinstance(of, ast.Attribute) or ast.unparse(of.value) != "self" or of.attr in fields:
+        return True
+    if of.attr in (f.__name__ for f in functions):  # a property
+        return True
+    users = (f for f in functions if of.attr in names_in(f.__code__))
+    written = (f for f in users if f.__code__.co_filename != "<string>")  # by dataclass
+    parts = [x for f in written for x in ast.walk(method_ast(f))]
+    new = (x for x in parts if isinstance(x, ast.Assign) and _is_new_dict(x.value))
+    harmless = {target for x in new for target in x.targets}
+    harmless.update(x.target for x in parts if isinstance(x, ast.AugAssign))
+    places = (x for x in parts if isinstance(x, ast.Attribute) and x.attr == of.attr)
+    return any(isinstance(x.ctx, ast.Store) and x not in harmless for x in places)
+
+
+def _is_new_dict(e: ast.expr) -> bool:
+    is_call = isinstance(e, ast.Call) and ast.unparse(e.func) == "dict"
+    return is_call or isinstance(e, ast.Dict | ast.DictComp)

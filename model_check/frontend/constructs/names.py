@@ -42,9 +42,10 @@ from ..dispatch import (
     translate_value_or_condition,
 )
 from ..functions import translate_value_returning_call
+from ..normal_form.library_calls import MutableSet
 from ..normal_form.local_functions import Evaluating
 from ..normal_form.loop_exits import Assigned, NeverNone
-from ..python_sorts import mutable_part_sorts
+from ..python_sorts import MutableSetSort, mutable_part_sorts
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 
@@ -78,6 +79,17 @@ def translate_evaluating(
     first = translate_value_or_condition(m, node.first, scope)
     value = m.require_immutable(translate_expression(m, node.value, scope), node)
     return force_evaluation(first, value)
+
+
+@register_expression(MutableSet)
+def translate_mutable_set(
+    m: MethodContext, node: MutableSet, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    value = translate_expression(m, node.value, scope, expect)
+    if type(value.sort) is not MutableSetSort:
+        advice = "call the method of one of them, as in `set().union(*sets)`"
+        raise m.unsupported_error(node, "a method of `set` for what may be no `set`", advice)
+    return value
 
 
 @register_expression(Assigned)

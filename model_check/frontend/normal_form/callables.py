@@ -1,4 +1,9 @@
-"""Remove functions and classes as values, where the text shows which one is called."""
+"""Remove functions and classes as values, where the text shows which one is called.
+
+**Keeps the meaning** if the helper is the only one of its name that the node can have, and shares
+the caller's globals but none of its locals; a local that holds a choice of functions is assigned
+once, and only called.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Turn an iteration over ``itertools.count`` into a ``while`` loop."""
+"""Turn an iteration over ``itertools.count`` into a ``while`` loop.
+
+**Keeps the meaning** if the iterator is the domain of that one loop or ``next``, and so has no
+other reader.
+"""
 
 from __future__ import annotations
 

@@ -2,13 +2,17 @@
 
 ``d[k]`` becomes ``d.setdefault(k, empty)``. A comprehension or a lambda cannot have that effect, so
 there a missing key stays an error, which plain Python then overrules.
+
+**Keeps the meaning** if the dict is reached by its own name, and a local one is never stored.
+``d[k] += x`` adds the key before it evaluates ``x``, so it becomes one assignment only if ``x``
+cannot see the dict.
 """
 
 from __future__ import annotations
 
 import ast
 import collections
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from ....spec.lang.nodes.default_dicts import write_empty_value
@@ -43,11 +47,16 @@ def _find_empty_value(method: Callable[..., Any], value: ast.expr | None) -> ast
 
 
 def remove_default_dicts(
-    tree: Function, method: Callable[..., Any], fields: Mapping[str, type], versions: Versions
+    tree: Function,
+    method: Callable[..., Any],
+    fields: Mapping[str, type],
+    properties: Collection[str],
+    versions: Versions,
 ) -> bool:
     """Rewrite a method whose webs have been split, and return whether it had a defaultdict.
-    ``fields`` has the factory of each such field by its text, such as ``self.votes``. A local
-    that is stored is left alone, since a later step would get a plain dict."""
+    ``fields`` has the factory of each such field by its text, such as ``self.votes``, and
+    ``properties`` the names of the node's computed attributes. A local that is stored is left
+    alone, since a later step would get a plain dict."""
     empty = {name: e for name, x in fields.items() if (e := _make_empty_value(method, x, tree))}
     stores = [x.id for x in ast.walk(tree) if isinstance(x, ast.Name) and type(x.ctx) is ast.Store]
     kept = (x for x in ast.walk(tree) if isinstance(x, ast.Assign))
@@ -82,8 +91,8 @@ def remove_default_dicts(
                     first.append(ast.Assign([ast.Name(name, ast.Store())], rewrite(key, instead)))
                     item = locate(ast.Subscript(of, ast.Name(name, ast.Load()), ast.Store()), item)
                 value = rewrite(value, instead)
-                if isinstance(empty[ast.unparse(of)], ast.Constant | ast.UnaryOp) and not (
-                    first or _has_call(value)
+                if isinstance(empty[ast.unparse(of)], ast.Constant | ast.UnaryOp) and (
+                    not first and _is_arithmetic(value, properties)
                 ):
                     return locate(
                         ast.Assign([item], ast.BinOp(fill("d.get(k, empty)", item), op, value)), x
@@ -99,6 +108,23 @@ def remove_default_dicts(
     tree.body = rewrite(tree.body, instead)
     note_stricter(tree)
     return True
+
+
+def _is_arithmetic(e: ast.expr, properties: Collection[str]) -> bool:
+    """Return whether an operand of ``d[k] += ...`` cannot see that ``d`` has just got the key."""
+    match e:
+        case ast.Name() | ast.Constant():
+            return True
+        case ast.Attribute(of, name):
+            return name not in properties and _is_arithmetic(of, properties)
+        case ast.BinOp() | ast.UnaryOp(ast.USub()) | ast.IfExp(ast.Compare()):
+            pass
+        case ast.Compare(_, [ast.Lt() | ast.LtE() | ast.Gt() | ast.GtE() | ast.Is() | ast.IsNot()]):
+            pass
+        case _:
+            return False
+    parts = (x for x in ast.iter_child_nodes(e) if isinstance(x, ast.expr))
+    return all(_is_arithmetic(x, properties) for x in parts)
 
 
 def _has_call(node: ast.expr) -> bool:

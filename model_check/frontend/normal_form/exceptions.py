@@ -2,6 +2,10 @@
 
 ``try: v = d[k]`` with ``except KeyError: ...`` becomes ``if k in d: v = d[k]`` with ``else: ...``.
 The lookup must be in the first statement, and nothing else in the block may raise that error.
+
+**Keeps the meaning** if the test is true exactly where the lookup succeeds. That excludes a read of
+a ``Counter`` or of anything that may be a ``defaultdict``; the translation of ``Succeeds`` refuses
+those.
 """
 
 from __future__ import annotations
@@ -27,12 +31,14 @@ CONDITIONAL = (ast.BoolOp, ast.IfExp, ast.comprehension, ast.Lambda, ast.NamedEx
 
 class Succeeds(ast.expr):
     """An expression that no source has: the test ``by_key`` if ``of`` is a dict or a set, and
-    ``by_position`` if it is a sequence. One is None if the handler misses that error."""
+    ``by_position`` if it is a sequence. One is None if the handler misses that error.
+    ``reads_entry`` says that the lookup is ``of[key]``, which a defaultdict never refuses."""
 
-    _fields = ("of", "by_key", "by_position")
+    _fields = ("of", "by_key", "by_position", "reads_entry")
     of: ast.expr
     by_key: ast.expr | None
     by_position: ast.expr | None
+    reads_entry: bool
 
 
 def remove_try(tree: Function, method: Callable[..., Any], owner: str | None) -> None:
@@ -88,7 +94,8 @@ def _test_only_lookup(
         template(x[1], only, xs=of, k=key) if x[0] in caught else None
         for x in ((KeyError, "k in xs"), by_position)
     )
-    return _make_test(of, *tests)
+    reads_entry = isinstance(only, ast.Subscript) and not isinstance(only.ctx, ast.Del)
+    return _make_test(of, *tests, reads_entry=reads_entry)
 
 
 def _comes_first(lookup: ast.AST, node: ast.AST, owner: str | None) -> bool:
@@ -111,9 +118,9 @@ def _comes_first(lookup: ast.AST, node: ast.AST, owner: str | None) -> bool:
     return False
 
 
-def _make_test(of: ast.expr, *tests: ast.expr | None) -> ast.expr:
+def _make_test(of: ast.expr, *tests: ast.expr | None, reads_entry: bool = False) -> ast.expr:
     make: type = Succeeds
-    result: ast.expr = make(copy.deepcopy(of), *tests)
+    result: ast.expr = make(copy.deepcopy(of), *tests, reads_entry)
     return result
 
 

@@ -2,16 +2,21 @@
 
 A list is made at once, and a generator item by item. :mod:`..analysis.lazy_calls` refuses the calls
 that could tell the difference.
+
+**Keeps the meaning** if the result of a generator function is read once, while nothing that it
+depends on changes. A value that is substituted for a variable is still evaluated for its errors.
 """
 
 from __future__ import annotations
 
 import ast
+import itertools
 from collections.abc import Callable
 from typing import Any
 
 from ....spec.lang.nodes.draws import is_draw
-from ....spec.lang.source import statements_in, valid_hints_and_errors
+from ....spec.lang.resolution import resolve_expression
+from ....spec.lang.source import method_ast, statements_in, valid_hints_and_errors
 from ....spec.lang.syntax_trees import locate, rewrite, substitute, template
 from ..specialisation import is_abstract_collection, is_view
 from .local_functions import bind
@@ -20,9 +25,10 @@ from .variables import COMPREHENSIONS, Function, Versions, blocks_in
 __all__ = ["flatten_comprehensions", "is_lazy_function", "return_list"]
 
 
-def is_lazy_function(tree: Function) -> bool:
-    """Return whether a function yields, or returns a generator or the view of a dict."""
-    return any(_is_yield(x) or _returns_lazy_value(x) for x in _list_own_statements(tree))
+def is_lazy_function(method: Callable[..., Any]) -> bool:
+    """Return whether a function yields, or returns a generator, a product or the view of a dict."""
+    own = _list_own_statements(method_ast(method))
+    return any(_is_yield(x) or _returns_lazy_value(x, method) for x in own)
 
 
 def _list_own_statements(tree: Function) -> list[ast.AST]:
@@ -35,8 +41,10 @@ def _is_yield(s: ast.AST) -> bool:
     return isinstance(s, ast.Expr) and isinstance(s.value, ast.Yield | ast.YieldFrom)
 
 
-def _returns_lazy_value(s: ast.AST) -> bool:
+def _returns_lazy_value(s: ast.AST, method: Callable[..., Any]) -> bool:
     value = s.value if isinstance(s, ast.Return) else None
+    if isinstance(value, ast.Call) and resolve_expression(method, value.func) is itertools.product:
+        return True
     return value is not None and (isinstance(value, ast.GeneratorExp) or is_view(value))
 
 
@@ -45,7 +53,7 @@ def return_list(tree: Function, method: Callable[..., Any], versions: Versions) 
     if is_abstract_collection(valid_hints_and_errors(method)[0].get("return")):
         tree.returns = None
     own = _list_own_statements(tree)
-    for s in filter(_returns_lazy_value, own):
+    for s in (x for x in own if _returns_lazy_value(x, method)):
         assert isinstance(s, ast.Return)
         assert s.value is not None
         s.value = template("[*xs]", s.value, xs=s.value)

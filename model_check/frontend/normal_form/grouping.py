@@ -3,6 +3,9 @@
 ``for p, v in votes.items(): voters.setdefault(v, set()).add(p)`` becomes
 ``{k: {p for p, v in votes.items() if v == k} for k in {v for p, v in votes.items()}}``, which
 plainly does not depend on an order. So do the loops that fill a ``defaultdict`` or a ``Counter``.
+
+**Keeps the meaning** if the loop does nothing but add to the groups, and does not read the dict. A
+later ``d[k]`` of a defaultdict must not add a key that anything can see.
 """
 
 from __future__ import annotations

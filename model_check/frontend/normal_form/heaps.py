@@ -1,4 +1,7 @@
-"""Expand ``heappush`` and ``heappop`` to the loops of ``heapq``, which give the same list."""
+"""Expand ``heappush`` and ``heappop`` to the loops of ``heapq``, which give the same list.
+
+**Keeps the meaning** if the heap is a dotted name, and the pushed value has no effect.
+"""
 
 from __future__ import annotations
 

@@ -2,13 +2,15 @@
 
 A list evaluates all items, and an iterator only those that are read. So the result may have an
 error where Python has none.
+
+**Keeps the meaning** if the iterator is consumed before any statement runs. A search by ``bisect``
+gets an assertion that its list is sorted.
 """
 
 from __future__ import annotations
 
 import ast
 import bisect
-import builtins
 import itertools
 from collections.abc import Callable
 from types import BuiltinFunctionType
@@ -17,7 +19,7 @@ from typing import Any
 from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.resolution import resolve_expression
 from ....spec.lang.syntax_trees import locate, names_in, rewrite, substitute, template
-from ..specialisation import CONSUMERS
+from .consumption import list_consumed
 from .local_functions import bind
 from .variables import Function, Versions, note_stricter, rename_bound_variables
 
@@ -42,29 +44,6 @@ INSERTIONS = {bisect.insort_left: bisect.bisect_left, bisect.insort_right: bisec
 ASSERT_SORTED = "(0,)[0 if all(a[i] <= a[i + 1] for i in range(len(a) - 1)) else 1]"
 
 
-def _list_consumed(tree: Function, method: Callable[..., Any]) -> set[ast.AST]:
-    """Return the iterables that are read before any statement can run."""
-    found = set[ast.AST]()
-    for x in ast.walk(tree):  # parents come first
-        match x:
-            case ast.Call(ast.Name(name), [first, *_]) if name in {*CONSUMERS, "tuple"}:
-                if resolve_expression(method, x.func) is getattr(builtins, name):
-                    found.add(first)
-            case ast.Starred(first):
-                found.add(first)
-            case (
-                ast.ListComp(generators=each)
-                | ast.SetComp(generators=each)
-                | ast.DictComp(generators=each)
-            ):
-                found.update(y.iter for y in each)
-            case ast.GeneratorExp(generators=each) if x in found:
-                found.update(y.iter for y in each)
-            case _:
-                pass
-    return found
-
-
 def _expand(
     text: str, at: ast.AST, versions: Versions, given: list[ast.expr], **more: ast.expr
 ) -> ast.expr:
@@ -74,7 +53,7 @@ def _expand(
 
 def list_iterators(tree: Function, method: Callable[..., Any], versions: Versions) -> None:
     """Also search a sorted list from its start. Call :func:`rename_bound_variables` first."""
-    consumed = _list_consumed(tree, method)
+    consumed = list_consumed(tree, method)
 
     def lookup(table: dict[Any, Any], f: ast.expr, *count: int) -> Any:
         function = resolve_expression(method, f)

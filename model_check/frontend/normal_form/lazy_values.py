@@ -1,4 +1,8 @@
-"""Move an iterator, a range or a view of a dict from a local to the statement that consumes it."""
+"""Move an iterator, a range or a view of a dict from a local to the statement that consumes it.
+
+**Keeps the meaning** if an iterator has one use, which the next statement evaluates first and once.
+A view may have several, if its dict keeps its name until the last.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Define functions of the standard library by comprehensions and ``sorted``."""
+"""Define functions of the standard library by comprehensions and ``sorted``.
+
+**Keeps the meaning** if each argument is evaluated for its errors, and has no effect. An iterator
+becomes a list only where it is read once, and otherwise a generator, whose uses the front end
+checks. ``product`` and ``permutations`` copy their arguments, as Python does; a loop over
+``pairwise`` must leave its list alone. ``sum(xs, [])`` takes only lists, and ``set.union`` only
+sets.
+"""
 
 from __future__ import annotations
 
@@ -18,9 +25,11 @@ from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.resolution import resolve_expression, resolve_name
 from ....spec.lang.syntax_trees import locate, names_in, rewrite, substitute, template
 from ....spec.lang.values import Sort
-from .variables import Function, Versions, rename_bound_variables
+from .consumption import list_consumed, list_read_once
+from .local_functions import bind
+from .variables import Function, Versions, note_stricter, rename_bound_variables
 
-__all__ = ["expand_library_calls", "has_usual_builtins"]
+__all__ = ["MutableSet", "expand_library_calls", "has_usual_builtins"]
 
 DEFINITIONS = {
     ("builtins", "divmod", 2): "(a // b, a % b)",
@@ -32,13 +41,15 @@ DEFINITIONS = {
     ("heapq", "nsmallest", 2): "sorted(b)[: a if a > 0 else 0]",
     ("itertools", "chain", 2): "(x for x in [*a, *b])",
     ("itertools", "pairwise", 1): "zip(tuple(a), tuple(a)[1:])",
-    ("itertools", "product", 2): "[(x, y) for x in a for y in b]",
-    ("itertools", "product", 3): "[(x, y, z) for x in a for y in b for z in c]",
     ("typing", "cast", 2): "b",
     ("statistics", "median_high", 1): "sorted(a)[len(sorted(a)) // 2]",
     ("statistics", "median_low", 1): "sorted(a)[(len(sorted(a)) - 1) // 2]",
 }
 """By the module, the name and the number of arguments, which are called ``a``, ``b`` and ``c``."""
+PRODUCTS = {2: "[(x, y) for x in a for y in b]", 3: "[(x, y, z) for x in a for y in b for z in c]"}
+"""The items of ``itertools.product``, by the number of factors."""
+LIVE_PAIRS = "zip(a, tuple(a)[1:])"
+"""``pairwise`` for a loop. It reads ``a`` itself, so a change of that in the loop is refused."""
 BUILTINS = (
     "all", "enumerate", "frozenset", "isinstance", "len", "list", "max", "min", "range", "set",
     "sorted", "sum", "tuple", "zip",
@@ -54,6 +65,30 @@ REDUCTIONS = {
 def has_usual_builtins(method: Callable[..., Any]) -> bool:
     """Return whether the names that the rewrites use mean the built-in functions."""
     return all(resolve_name(method, x) is getattr(builtins, x) for x in BUILTINS)
+
+
+class MutableSet(ast.expr):
+    """An expression that no source has: ``value``, which is refused unless it is a ``set``."""
+
+    _fields = ("value",)
+    value: ast.expr
+
+
+def _makes_sets(e: ast.expr) -> bool:
+    """Return whether the text of a comprehension shows that each item is a ``set``."""
+    item = e.elt if isinstance(e, ast.GeneratorExp | ast.ListComp) else None
+    is_call = isinstance(item, ast.Call) and ast.unparse(item.func) == "set"
+    return is_call or isinstance(item, ast.Set | ast.SetComp)
+
+
+def _require_mutable_sets(union: ast.expr) -> ast.expr:
+    """``set.union`` is a method of that class, and fails for a frozenset."""
+    assert isinstance(union, ast.Call)
+    items = union.args[0]
+    assert isinstance(items, ast.GeneratorExp)
+    wrap: type = MutableSet
+    items.generators[-1].iter = locate(wrap(items.generators[-1].iter), union)
+    return union
 
 
 def _is_attribute_name(text: str) -> bool:
@@ -79,6 +114,7 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
     copied = {x.iter for x in ast.walk(tree) if isinstance(x, ast.For)}
     domains = copied | {x.iter for x in ast.walk(tree) if isinstance(x, ast.comprehension)}
 
+    consumed, read_once = list_consumed(tree, method), list_read_once(tree, method)
     calls = [x for x in ast.walk(tree) if isinstance(x, ast.Call) and len(x.args) == 1]
     listed = {x.args[0] for x in calls if ast.unparse(x.func) in ("list", "tuple")}
 
@@ -108,7 +144,9 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
             case [ast.Constant(None), _] if is_call(node, "builtins", "filter"):
                 return "(x for x in b if x)"
             case [_, ast.List([])] if is_call(node, "builtins", "sum"):
-                return "[y for x in a for y in x]"
+                return "[y for x in a for y in [] + x]"  # only lists
+            case [_] if is_call(node, "itertools", "pairwise") and node not in consumed:
+                return LIVE_PAIRS
             case [_] if (
                 getattr(node.func, "attr", "") == "from_iterable"
                 and resolve_expression(method, getattr(node.func, "value", node)) is itertools.chain
@@ -164,7 +202,8 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
             ):
                 test = "all(y in z for z in a)" if verb == "intersection" else "True"
                 text = f"set(y for _ in [max(0 for x in a)] for x in a for y in x if {test})"
-                return expand(text, node, [rewrite(a, instead)])  # the `max` fails if there is none
+                whole = expand(text, node, [rewrite(a, instead)])  # the `max` fails without a set
+                return whole if _makes_sets(a) else _require_mutable_sets(whole)
             case ast.Compare(
                 ast.Call(_, [a], []) as call,
                 [ast.Is() | ast.Eq() | ast.IsNot() | ast.NotEq() as op],
@@ -206,6 +245,7 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 text = DEFINITIONS["heapq", name, 2].replace("(b", "(b, key=c")
                 return expand(text, node, rewrite([*given, key.value], instead))
             case ast.BinOp(ast.Constant(2), ast.Pow(), a):
+                note_stricter(tree)  # a negative exponent
                 return expand("1 << a", node, [rewrite(a, instead)])
             case ast.Call(ast.Attribute(_, "keys"), [], []) if node in operands:
                 return expand("set(a)", node, [node])
@@ -222,8 +262,17 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
             return None
         if any(isinstance(x, ast.Starred) for x in node.args) or any(map(is_draw, ast.walk(node))):
             return None  # a definition may evaluate an argument twice
+        if is_call(node, "itertools", "product") and len(node.args) in PRODUCTS:
+            return expand_product(node, rewrite(node.args, instead))
         found = find_definition(node)
         return None if found is None else expand(found, node, rewrite(node.args, instead))
+
+    def expand_product(node: ast.Call, factors: list[ast.expr]) -> ast.expr:
+        """Python reads all factors at once, also if the first is empty."""
+        later = (x for x in factors[1:] if not isinstance(x, ast.Name))
+        read = {versions.fresh("factor"): template("[*xs]", x, xs=x) for x in later}
+        items = bind(read, expand(PRODUCTS[len(factors)], node, factors))
+        return items if node in read_once else expand("(x for x in a)", node, [items])
 
     def expand(text: str, at: ast.AST, given: list[ast.expr]) -> ast.expr:
         rename_bound_variables(definition := template(text, at), versions)

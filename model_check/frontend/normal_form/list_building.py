@@ -3,6 +3,9 @@
 Until anything else can refer to a new list, ``xs.append(x)`` means ``xs = [*xs, x]``, a loop that
 appends is a comprehension, and ``xs.sort()`` means ``xs = sorted(xs)``. Each of those values has
 its own type, so a list may lack an order until it is sorted.
+
+**Keeps the meaning** if nothing mentions the list between its creation and the statement that
+changes it, and that statement does not read it.
 """
 
 from __future__ import annotations

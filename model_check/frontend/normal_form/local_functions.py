@@ -2,6 +2,10 @@
 
 A closure reads the variables of its method when it is called, so its body means the same at the
 place of the call.
+
+**Keeps the meaning** if the name is bound once, and each use is a call after the definition, with
+plain parameters. An argument is substituted only if it is a value: it has no effect, and is no
+iterator.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Rewrite what happens at the end of a loop: its ``else``, and reads of what only it assigns."""
+"""Rewrite what happens at the end of a loop: its ``else``, and reads of what only it assigns.
+
+**Keeps the meaning** if every ``break`` of the loop clears the flag, and None is no value of a
+local for which it means unassigned.
+"""
 
 from __future__ import annotations
 

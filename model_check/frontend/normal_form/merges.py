@@ -10,6 +10,9 @@ a round does                                   the loop becomes one that
 =============================================  =================================================
 
 The last three make a tie an error, which it is not in the method as it is written.
+
+**Keeps the meaning** if the round reads only its own entry of the dict, and its operands are names
+and attributes, which may be repeated.
 """
 
 from __future__ import annotations

@@ -101,7 +101,9 @@ def normalise(
         fields = {
             f"{owner}.{k}": x for owner in fixed[:1] for k, x in list_default_dicts(owners).items()
         }
-        if remove_default_dicts(tree, method, fields, versions):
+        members = (x for owner in owners for base in owner.__mro__ for x in vars(base).items())
+        properties = {name for name, x in members if isinstance(x, property)}
+        if remove_default_dicts(tree, method, fields, properties, versions):
             fold_grouping(tree, method, versions)
             sequence_effects(tree, refused(*EFFECTS), versions)
     if fold_list_building(tree, method):

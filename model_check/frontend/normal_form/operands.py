@@ -1,5 +1,8 @@
 """Respell the values that a translation has refused: those of ``and`` and ``or``, and a tuple in a
-local that has no order."""
+local that has no order.
+
+**Keeps the meaning** if the first operand has no effect, since it is evaluated twice.
+"""
 
 from __future__ import annotations
 

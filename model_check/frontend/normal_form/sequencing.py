@@ -3,6 +3,9 @@
 What Python evaluates before it is kept in locals, and ``and``, ``or`` and a conditional expression
 become ``if`` statements. Only the effects that a translation has refused are moved.
 
+**Keeps the meaning** if all that Python evaluates before the effect is saved first. An effect that
+may run never or repeatedly, as in a comprehension, stays where it is, and is refused.
+
 **Source** C. Flanagan et al., "The Essence of Compiling with Continuations" (PLDI 1993).
 """
 

@@ -1,4 +1,8 @@
-"""Remove the annotations of a helper that name no single type, so that its calls decide."""
+"""Remove the annotations of a helper that name no single type, so that its calls decide.
+
+**Keeps the meaning** always, since Python ignores annotations. A call whose arguments do not fit
+the body is refused.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Turn a function whose last act is to call itself into a ``while`` loop."""
+"""Turn a function whose last act is to call itself into a ``while`` loop.
+
+**Keeps the meaning** if nothing follows the call, and no subclass overrides the function.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 A *web* is a set of assignments and reads of one name that are connected by reaching definitions.
 Two webs never exchange a value, so they are different variables that only share a spelling.
 
+**Keeps the meaning** if the function has only statements whose control flow is followed here, and
+no ``:=`` that may be skipped. The front end refuses such a one until it is a statement of its own.
+
 **Source** S. Muchnick, "Advanced Compiler Design and Implementation" (1997), section 8.10.
 """
 
