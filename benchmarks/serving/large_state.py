@@ -1,6 +1,6 @@
 """The processor time of a trivial command of one `Replica`, beside states of several sizes.
 
-    python -m benchmarks.large_state [COMMANDS]
+    python -m benchmarks.serving.large_state [COMMANDS]
 
 One command makes the state. The figure is the mean over the next commands, so it includes the
 audits and snapshots among them. The default number is enough for 80 MB to be audited.
@@ -51,7 +51,7 @@ def measure(megabytes: int, commands: int) -> str:
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser("python -m benchmarks.large_state")
+    parser = argparse.ArgumentParser("python -m benchmarks.serving.large_state")
     parser.add_argument("commands", type=int, nargs="?", default=42_000)
     given = parser.parse_args()
     for size in MEGABYTES:

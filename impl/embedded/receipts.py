@@ -23,16 +23,23 @@ OBSOLETE_ENTRIES = 4096
 
 class Receipt(Struct, frozen=True, array_like=True, gc=False):
     """Digests of the entry at ``index``, of its results, and of the state after it. ``state`` is
-    empty if only a sample was affordable."""
+    empty if only a sample was affordable. ``attributes`` then has the digests of the attributes
+    that were, by the checksums of their names. Releases up to 0.6.0 ignore that field."""
 
     index: int
     entry: int
     results: int
     sample: bytes
     state: bytes
+    attributes: dict[int, bytes] = {}
 
     def has_state_of(self, other: Receipt) -> bool:
-        return self.sample == other.sample and len({b"", self.state, other.state}) < 3
+        """Return whether the digests that both receipts have are equal."""
+        return (
+            self.sample == other.sample
+            and len({b"", self.state, other.state}) < 3
+            and all(other.attributes.get(n, x) == x for n, x in self.attributes.items())
+        )
 
 
 class ReceiptStore:

@@ -240,6 +240,8 @@ class ObjectService:
         self._recovered_index = self.replica.core.log.last_index
         self._audit: StateAudit | None = None
         self._audited_at, self._audited_index = node.now, -1
+        self._least_bytes: int | None = None
+        """A lower bound of the state's size when the next audit became due."""
         self._changed_at, self._changed_index = node.now, -1
         self._problem: str | None = None
 
@@ -548,6 +550,7 @@ class ObjectService:
 
     def _reset_audit_interval(self, index: int) -> None:
         self._audited_at, self._audited_index = self.node.now, index
+        self._least_bytes = None
 
     def _is_audit_due(self) -> bool:
         machine, replica, audit = self.machine, self.replica, self.machine.audit
@@ -562,18 +565,23 @@ class ObjectService:
             interval *= AUDIT_PATIENCE
         elif replica.log_bytes > max(AUDIT_LOG_BYTES, machine.size_bytes):
             interval = self.node.tuning.heartbeat_ms
-        elif self._would_audit_slow_commands():
-            return False
+        elif replica.is_leader and self.node.now >= self._audited_at + interval:
+            return not self._would_audit_slow_commands()
         return replica.is_leader and self.node.now >= self._audited_at + interval
 
     def _would_audit_slow_commands(self) -> bool:
         """Whether commands are arriving, and the state has grown by more than they and the time
-        since the last audit pay for. The interval alone knows only the size at that audit."""
+        since the last audit pay for. The interval alone knows only the size at that audit.
+        The state is measured once, and never as too large, so the wait is at most the interval that
+        it would have had."""
         machine, now = self.machine, self.node.now
+        if now >= self._changed_at + self.node.tuning.election_ms:
+            return False
+        if self._least_bytes is None:
+            self._least_bytes = machine.measure_least_size_bytes()
         paid_bytes = (now - self._audited_at) * AUDIT_BYTES_PER_MS
         paid_bytes += (machine.commands - machine.confirmed.commands) * AUDIT_BYTES_PER_COMMAND
-        is_idle = now >= self._changed_at + self.node.tuning.election_ms
-        return not is_idle and machine.estimated_bytes > max(paid_bytes, LARGE_BYTES)
+        return self._least_bytes > max(paid_bytes, LARGE_BYTES)
 
     def _report_digests_and_judge_audit(self, audit: StateAudit) -> None:
         machine, me = self.machine, self.node.me

@@ -1,8 +1,7 @@
-"""Guess the encoded size of a state from a few of its values, in bounded time.
+"""A lower bound of the encoded size of a state, in bounded time.
 
-This is Knuth's estimate of a tree's size ("Estimating the efficiency of backtrack programs", 1975):
-one item stands for all items of a large container. The guess only decides when an audit starts. It
-takes the smaller end of the container, since a guess that is too high would delay the audit.
+It decides how long an audit may wait. So it counts only what it has seen: an extrapolation from a
+few items could be far too high, and a divergence would stay unnoticed for that long.
 """
 
 from __future__ import annotations
@@ -10,38 +9,41 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterable
 from contextlib import suppress
+from dataclasses import is_dataclass
+from itertools import islice
 
-__all__ = ["estimate_size_bytes"]
+from msgspec import Struct
 
-FEW_ITEMS = 8
-"""Up to this many items of a container are all measured."""
-MOST_VALUES = 64
-"""How many values of one attribute are looked at."""
-SCALAR_BYTES = 2
+from .codec import list_fields
+
+__all__ = ["least_size_bytes"]
+
+MOST_VALUES = 20_000
+"""How many values are looked at, in about ten milliseconds."""
 
 
-def estimate_size_bytes(attributes: Iterable[object]) -> int:
-    size = 0
-    for x in attributes:
-        with suppress(Exception):  # a user's object may raise anything; the audit reports it
-            size += _estimate(x, MOST_VALUES)
+def least_size_bytes(attributes: Iterable[object]) -> int:
+    """Count a byte for each character of a text, and for each item of a container."""
+    size, values, seen = 0, list(attributes), set[int]()
+    for x in values:  # the list grows during iteration
+        if isinstance(x, str | bytes | bytearray):
+            size += len(x)
+        elif not isinstance(x, int | float) and id(x) not in seen:  # a shared object counts once
+            seen.add(id(x))
+            with suppress(Exception):  # a user's object may raise anything; the audit reports it
+                count, parts = _list_parts(x)
+                size += count
+                values += islice(parts, max(0, MOST_VALUES - len(values)))
     return size
 
 
-def _estimate(x: object, budget: int) -> int:
-    if isinstance(x, str | bytes | bytearray):
-        return len(x)
+def _list_parts(x: object) -> tuple[int, Iterable[object]]:
+    if isinstance(x, dict):
+        return len(x), x.values()
+    if isinstance(x, list | tuple | deque):
+        return len(x), x
     if isinstance(x, set | frozenset):  # its order differs between runs
-        return len(x) * SCALAR_BYTES
-    if x is None or isinstance(x, int | float) or budget < 2:
-        return SCALAR_BYTES
-    if isinstance(x, list | tuple | deque | dict):
-        items = x.values() if isinstance(x, dict) else x
-        if len(items) > FEW_ITEMS:
-            ends = next(iter(items)), next(reversed(items))
-            return len(items) * min(_estimate(end, (budget - 1) // 2) for end in ends)
-        parts = list(items)
-    else:
-        names = [*getattr(x, "__dict__", ()), *getattr(type(x), "__slots__", ())]
-        parts = [getattr(x, name, None) for name in names]
-    return sum(_estimate(part, (budget - 1) // len(parts)) for part in parts[:budget])
+        return len(x), ()
+    if is_dataclass(x) or isinstance(x, Struct):
+        return 1, [getattr(x, name) for name, _, _ in list_fields(type(x))]
+    return 0, ()

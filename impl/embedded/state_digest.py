@@ -15,7 +15,7 @@ from functools import cached_property
 from hashlib import blake2b
 from itertools import islice, product
 from operator import length_hint
-from typing import Any
+from typing import Any, NamedTuple
 
 from msgspec import Raw, msgpack
 
@@ -23,7 +23,7 @@ from .codec import SCALARS, Codec, Format, ValueEncoder
 from .errors import EncodingError, IncompatibleClass
 from .replicated_class import LoggedMethodCall
 
-__all__ = ["digest_sample", "digest_state"]
+__all__ = ["AttributeDigest", "digest_attribute", "digest_sample", "digest_state"]
 
 WHOLE_ITEMS = 64
 """An attribute whose containers have up to this many items in all is sampled whole."""
@@ -146,14 +146,19 @@ def digest_sample(
     calls: list[LoggedMethodCall],
     *,
     fast: bool = True,
-) -> tuple[bytes, bool]:
-    """Return a digest of the sample after these calls, and whether it has the whole state."""
-    encoder = _SampleEncoder(codec, form, calls, fast)
+) -> tuple[bytes, list[str]]:
+    """Return a digest of the sample after these calls, and the attributes that it has only a part
+    of."""
+    encoder, parts, partial = _SampleEncoder(codec, form, calls, fast), list[bytes](), list[str]()
     try:
-        parts = [encoder.sample_attribute(name, attributes[name]) for name in sorted(attributes)]
+        for name in sorted(attributes):
+            encoder.is_whole = True
+            parts.append(encoder.sample_attribute(name, attributes[name]))
+            if not encoder.is_whole:
+                partial.append(name)
     except OverflowError:
         return digest_sample(codec, form, attributes, calls, fast=False)
-    return blake2b(b"".join(parts), digest_size=8).digest(), encoder.is_whole
+    return blake2b(b"".join(parts), digest_size=8).digest(), partial
 
 
 class _MeteredEncoder(ValueEncoder):
@@ -208,3 +213,25 @@ def digest_state(
     earlier = _pack({name: (x.data, x.layout) for name, x in encoded.items()})
     digests = tuple(blake2b(x, digest_size=8).digest() for x in (current, earlier))
     return digests, encoder.steps + len(current) // CHARACTERS_PER_STEP
+
+
+class AttributeDigest(NamedTuple):
+    digest: bytes
+    steps: int
+    size_bytes: int
+
+
+def digest_attribute(
+    codec: Codec, form: Format, name: str, value: object, limit: int | None, *, fast: bool = True
+) -> AttributeDigest | None:
+    """Digest all of one attribute. Return None where :func:`digest_state` has no digest."""
+    encoder = _MeteredEncoder(codec, form, fast=fast)
+    encoder.limit = limit
+    try:
+        data = encoder.encode_state_attributes({name: value})[name].data
+    except OverflowError:
+        return digest_attribute(codec, form, name, value, limit, fast=False)
+    except EncodingError:
+        return None
+    steps = encoder.steps + len(data) // CHARACTERS_PER_STEP
+    return AttributeDigest(blake2b(data, digest_size=8).digest(), steps, len(data))

@@ -32,6 +32,7 @@ from ..cluster.state_machine import (
 from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
+from .attribute_digests import AttributeCosts, repeat_digests
 from .codec import Format, read_instance_attributes
 from .command_context import running_command
 from .consistency_audit import AuditReport, StartAudit, StateAudit, compute_attribute_digests
@@ -39,8 +40,8 @@ from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClas
 from .receipts import Receipt, ReceiptBook
 from .recovery import AdoptState, Recovery
 from .replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass, ReplicatedMethod
-from .size_estimate import estimate_size_bytes
-from .state_digest import LARGE_BYTES, digest_sample, digest_state
+from .size_estimate import least_size_bytes
+from .state_digest import LARGE_BYTES, digest_attribute, digest_sample, digest_state
 from .versions import ClusterVersions
 
 __all__ = [
@@ -215,8 +216,8 @@ class ObjectStateMachine(StateMachine):
         self._since_base: list[LoggedMethodCall] = []
         """The commands that lead from ``_base`` to the current state."""
         self.size_bytes = self._base.size_bytes
-        self.estimated_bytes = 0
-        """A guess of the state's size at the last receipt, or 0 if that covers the whole state."""
+        self._costs = AttributeCosts()
+        self._costs.note_state(self._base)
         self._logged_bytes = 0
         """The arguments since ``size_bytes`` was measured, as an estimate of the state's growth."""
         self._check: StartAudit | None = None
@@ -278,24 +279,53 @@ class ObjectStateMachine(StateMachine):
         index, checksum = self.changed_index, zlib.crc32(data)
         book, codec, form = self.receipts, self.definition.codec, self.versions.canonical
         attributes = self.definition.read_state(self.instance, form)
-        sample, is_whole = digest_sample(codec, form, attributes, calls)
+        sample, partial_names = digest_sample(codec, form, attributes, calls)
         earlier = book.find(index, checksum)
-        whole = sample if is_whole else b""
-        is_affordable = book.can_afford_digest and self.size_bytes <= LARGE_BYTES
-        if not whole and (earlier.state if earlier else is_affordable):
-            digests, work = digest_state(codec, form, attributes, None if earlier else book.credit)
-            if earlier is None:
-                book.charge(work, finished=bool(digests))
-            book.state_digests[index] = digests
-            whole = earlier.state if earlier and earlier.state in digests else b"".join(digests[:1])
-        self.estimated_bytes = 0 if whole else estimate_size_bytes(attributes.values())
-        receipt = Receipt(index, checksum, self._digest_results(answers, form), sample, whole)
+        whole, parts = b"" if partial_names else sample, dict[int, bytes]()
+        if earlier is None:
+            self._costs.forget_shrunk(unsampled := {x: attributes[x] for x in partial_names})
+            if not whole:
+                whole, parts = self._digest_affordable(attributes, unsampled)
+        elif not whole and earlier.state:
+            digests = book.state_digests[index] = digest_state(codec, form, attributes, None)[0]
+            whole = earlier.state if earlier.state in digests else b"".join(digests[:1])
+        elif earlier.attributes:
+            digest = partial(digest_attribute, codec, form)
+            parts = repeat_digests(digest, attributes, earlier.attributes)
+        results = self._digest_results(answers, form)
+        receipt = Receipt(index, checksum, results, sample, whole, parts)
         if earlier is None:
             book.add(receipt, durable=not self.is_in_doubt)
         elif receipt != earlier:
             raise IncompatibleClass(self._describe_replay(calls, receipt.has_state_of(earlier)))
         elif whole:
             book.verified_index = index
+
+    def _digest_affordable(
+        self, attributes: dict[str, Any], unsampled: dict[str, Any]
+    ) -> tuple[bytes, dict[int, bytes]]:
+        """Return the digest of the whole state if that is affordable, or else of some attributes.
+        While the state is small, the credit is saved for the former."""
+        book, codec, form = self.receipts, self.definition.codec, self.versions.canonical
+        is_large = self.size_bytes > LARGE_BYTES or self._costs.is_state_large
+        is_tried = book.can_afford_digest and not is_large
+        if is_tried:
+            digests, work = digest_state(codec, form, attributes, book.credit)
+            if digests:
+                book.charge(work, finished=True)
+                book.state_digests[self.changed_index] = digests
+                return digests[0], {}
+        credit = book.credit if (is_large or is_tried) and not book.is_busy else 0
+        digest = partial(digest_attribute, codec, form)
+        parts, spent = self._costs.digest_affordable(digest, unsampled, credit)
+        book.credit -= spent
+        if is_tried and not self._costs.is_state_large:
+            book.charge(0, finished=False)
+        return b"", parts
+
+    def measure_least_size_bytes(self) -> int:
+        """Return a lower bound of the size that an audit would find, in bounded time."""
+        return least_size_bytes(read_instance_attributes(self.instance).values())
 
     @property
     def is_in_doubt(self) -> bool:
@@ -463,6 +493,7 @@ class ObjectStateMachine(StateMachine):
         except IncompatibleClass as error:
             raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
         self._base, self._since_base, self._answers = state, [], []
+        self._costs.note_state(state)
         self.size_bytes, self._logged_bytes = state.size_bytes, 0
 
     def _collect_part(self, x: AdoptState) -> None:
@@ -545,6 +576,7 @@ class ObjectStateMachine(StateMachine):
             return
         self._base, self._since_base, self.encoding_error = state, [], None
         self.size_bytes, self._logged_bytes = state.size_bytes, 0
+        self._costs.note_state(state)
         data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
         self.audit = StateAudit(
             self.index,

@@ -1,7 +1,8 @@
 """The file ``receipts`` in a replica's directory (:mod:`ballotproof.impl.embedded.receipts`).
 
 It has a line with the store's ID, and then each receipt after its length and checksum. It is apart
-from the store because an append must not wait for a sync. A torn end is dropped.
+from the store because an append must not wait for a sync. A torn end is dropped. The length has
+one byte, so a receipt with many attributes is written several times, each with some of them.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from pathlib import Path
 from typing import BinaryIO
 
 from msgspec import msgpack
+from msgspec.structs import replace
 
 from ...embedded.receipts import Receipt, ReceiptStore
 from ..storage.system_calls import sync_directory, sync_to_disk
@@ -21,9 +23,20 @@ MARK = b"ballotproof receipts 1 "
 _encode, _decode = msgpack.Encoder().encode, msgpack.Decoder(Receipt).decode
 
 
+ATTRIBUTES_PER_FRAME = 12
+
+
 def _frame(receipt: Receipt) -> bytes:
+    if len(receipt.attributes) > ATTRIBUTES_PER_FRAME:
+        items, size = [*receipt.attributes.items()], ATTRIBUTES_PER_FRAME
+        parts = (dict(items[i : i + size]) for i in range(0, len(items), size))
+        return b"".join(_frame(replace(receipt, attributes=x)) for x in parts)
     data = _encode(receipt)
     return len(data).to_bytes(1) + zlib.crc32(data).to_bytes(4) + data
+
+
+def _continues(frame: Receipt, last: Receipt) -> bool:
+    return bool(frame.attributes) and replace(frame, attributes=last.attributes) == last
 
 
 class ReceiptFile(ReceiptStore):
@@ -40,7 +53,11 @@ class ReceiptFile(ReceiptStore):
             data = content[at + 5 : at + 5 + content[at]]
             if not data or zlib.crc32(data).to_bytes(4) != content[at + 1 : at + 5]:
                 break
-            self.stored.append(_decode(data))
+            frame = _decode(data)
+            if self.stored and _continues(frame, self.stored[-1]):
+                self.stored[-1].attributes.update(frame.attributes)
+            else:
+                self.stored.append(frame)
             at += 5 + len(data)
         self._file, self._is_synced = self._rewrite(), True
 

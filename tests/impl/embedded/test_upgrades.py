@@ -133,7 +133,7 @@ def test_a_sample_has_the_items_that_the_arguments_name() -> None:
     calls = [definition.encode_call(definition.methods["put"], (500, None), {})]
     states = [{"rows": x} for x in (rows, rows | {500: 1}, rows | {501: 1})]
     same, named, other = (digest_sample(definition.codec, FULL, x, calls) for x in states)
-    assert named != same == other == (other[0], False)
+    assert named != same == other == (other[0], ["rows"])
     assert len({digest_state(definition.codec, FULL, x, None) for x in states}) == 3
     assert digest_state(definition.codec, FULL, states[0], 10)[0] == ()
 
