@@ -53,13 +53,44 @@ KEPT_SNAPSHOTS = 4
 link write one such size during a transfer, and the log may have had as much before."""
 
 
+@dataclass(frozen=True, slots=True)
+class FlowLimits:
+    """The settings of flow control. They may differ between servers.
+
+    ``window_bytes`` limits the proposals in flight to one peer, and likewise the chosen entries or
+    the chunks of a snapshot. A link carries at most one window in a round trip, and a heartbeat may
+    wait behind two. A snapshot of more than ``chunk_bytes`` is sent in chunks of that size.
+
+    **Errors** ValueError unless both are positive ints.
+    """
+
+    window_bytes: int = 1 << 18
+    chunk_bytes: int = 1 << 16
+
+    def __post_init__(self) -> None:
+        for name in ("window_bytes", "chunk_bytes"):
+            if type(value := getattr(self, name)) is not int or value < 1:
+                raise ValueError(f"{name} is {value!r}; pass a positive number of bytes")
+
+
+def step_without_flow_control(s: core.Server, given: Input) -> tuple[core.Server, Effects]:
+    """Handle one input, and send only the core's messages.
+
+    A peer may remember that this server had flow control before a restart. A ``Missing`` without
+    the mark tells it that this has ended.
+    """
+    if isinstance(given, Receive) and isinstance(given.message, Control):
+        return s, (Send(given.sender, wire.Missing(s.last_executed_slot + 1)),)
+    return core_step.step(s, cast(core.Input, given))
+
+
 @dataclass
 class FlowControl:
     """The flow control of one server. The host calls :meth:`step` in place of the core's, and
     starts with a new instance after a restart."""
 
-    chunk_bytes: int = 1 << 16
-    window_bytes: int = 1 << 18
+    chunk_bytes: int = FlowLimits().chunk_bytes
+    window_bytes: int = FlowLimits().window_bytes
     """A heartbeat waits behind the proposals, and behind the chunks or the batch. Each of these
     exceeds this size by at most one entry."""
     links: dict[NodeId, Link] = field(default_factory=dict)

@@ -19,14 +19,20 @@ __all__: list[str] = []
 
 
 class Prepare(core.Prepare, frozen=True):
+    """The core's ``Prepare``. ``paced`` says that its sender has flow control."""
+
     paced: bool = False
 
 
 class Promise(core.Promise, frozen=True):
+    """The core's ``Promise``. ``paced`` says that its sender has flow control."""
+
     paced: bool = False
 
 
 class Missing(core.Missing, frozen=True):
+    """The core's ``Missing``. ``paced`` says that its sender has flow control."""
+
     paced: bool = False
 
 

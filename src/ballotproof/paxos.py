@@ -23,6 +23,7 @@ from collections.abc import Iterable, Sequence
 from .impl.buffers import freeze_bytes
 from .impl.contact import PaxosContact
 from .impl.core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpired
+from .impl.paxos.multi import messages as _core
 from .impl.paxos.multi.messages import Entry, Execute, Noop, Reconfigure, Snapshot
 from .impl.paxos.multi.server import (
     ChangeMembership,
@@ -40,24 +41,41 @@ from .impl.paxos.multi.server import (
     initial_durable_state,
     recover,
 )
-from .impl.paxos_flow.control import Effect, FlowControl, Input
-from .impl.paxos_flow.messages import Message
+from .impl.paxos_flow import messages as _flow
+from .impl.paxos_flow.control import (
+    Effect,
+    FlowControl,
+    FlowLimits,
+    Input,
+    step_without_flow_control,
+)
+from .impl.paxos_flow.messages import Chunk, Echo, Fetch, Offer, Probe
 
 __all__ = [
     "ChangeMembership",
+    "Chunk",
     "Compact",
     "Config",
     "Deliver",
     "Durable",
+    "Echo",
     "Effect",
     "Entry",
     "Execute",
+    "Fetch",
+    "FlowLimits",
     "Input",
     "Message",
     "Node",
     "NodeId",
     "Noop",
+    "Offer",
+    "PacedMessage",
+    "PacedMissing",
+    "PacedPrepare",
+    "PacedPromise",
     "Persist",
+    "Probe",
     "Reconfigure",
     "Record",
     "Rejected",
@@ -70,6 +88,15 @@ __all__ = [
     "initial_durable_state",
     "written",
 ]
+
+Message = _core.Message | _flow.Control
+"""The type to decode messages as, for a node without flow control. Such a node sends only the
+core's messages, and receives the others only if it had flow control before a restart."""
+PacedMessage = _flow.Message
+"""The type to decode messages as, for a node with flow control."""
+PacedPrepare = _flow.Prepare
+PacedPromise = _flow.Promise
+PacedMissing = _flow.Missing
 
 Config = Options
 """The timeouts, limits and defences of a node."""
@@ -89,6 +116,10 @@ class Node:
     what an earlier run has persisted: its records, in order. ``config.window`` must be the same on
     all nodes, for ever. A server that has lost its disk must return under a new number.
 
+    With ``flow_control``, the node bounds what it has in flight to each peer that has it too, so
+    that a slow link does not fill up with repetitions. Pass True or :class:`FlowLimits`, and decode
+    messages as :data:`PacedMessage`.
+
     **Errors** ValueError without voters, or with ``lost``.
     """
 
@@ -100,6 +131,7 @@ class Node:
         saved: Durable | Iterable[Record] | None = None,
         config: Config = _DEFAULT,
         lost: bool = False,
+        flow_control: FlowLimits | bool = False,
     ) -> None:
         founders = tuple(sorted(set(voters)))
         if not founders:
@@ -119,7 +151,9 @@ class Node:
         """All that the node knows."""
         self._first: Sequence[Effect]
         self.state, self._first = recover(me, disk, config)
-        self._flow = FlowControl()
+        limits = flow_control if isinstance(flow_control, FlowLimits) else FlowLimits()
+        self._flow = FlowControl(chunk_bytes=limits.chunk_bytes, window_bytes=limits.window_bytes)
+        self._step = self._flow.step if flow_control else step_without_flow_control
         self._former_members: set[NodeId] = set()  # compaction makes the state forget them
         self._contact = PaxosContact()
 
@@ -179,7 +213,7 @@ class Node:
         elif isinstance(given, ChangeMembership):
             given = ChangeMembership(tuple(sorted(set(given.members))))
         before = self.state
-        self.state, effects = self._flow.step(before, given)
+        self.state, effects = self._step(before, given)
         self._contact.note_step(before, given, self.state)
         if self.state.groups != before.groups:
             self._former_members.update(before.all_members)

@@ -29,11 +29,17 @@ class BareNode(paxos.Node):
 class Group:
     """Server 1 leads. Messages to those in `slow` wait, and those of `cut` are lost."""
 
-    def __init__(self, old=()):
+    def __init__(self, old=(), flow_control=True):
         self.nodes = {
-            n: (BareNode if n in old else paxos.Node)(n, voters=(1, 2, 3)) for n in (1, 2, 3, 4)
+            n: (BareNode if n in old else paxos.Node)(
+                n, voters=(1, 2, 3), flow_control=flow_control
+            )
+            for n in (1, 2, 3, 4)
         }
         self.packets, self.sent, self.slow, self.cut = [], [], set(), set()
+        self.kinds = dict.fromkeys(
+            self.nodes, paxos.PacedMessage if flow_control else paxos.Message
+        )
         self.expire(1, paxos.Timer.ELECTION)
 
     def run(self, n, effects, until=lambda: False):
@@ -47,7 +53,7 @@ class Group:
                 return
             self.packets.remove(packet)
             sender, n, message = packet
-            kind = wire.Message if isinstance(self.nodes[n], BareNode) else paxos.Message
+            kind = wire.Message if isinstance(self.nodes[n], BareNode) else self.kinds[n]
             effects = self.nodes[n].receive(
                 sender, msgpack.decode(msgpack.encode(message), type=kind)
             )
@@ -96,6 +102,44 @@ def test_proposals_fill_a_window_and_are_repeated_only_after_a_loss():
     group.expire(1)
     group.expire(1)
     assert (group.count(wire.Accept), group.executed(3)) == (13, 10)
+
+
+def test_the_window_is_a_setting():
+    group = Group(flow_control=paxos.FlowLimits(window_bytes=700_000))
+    group.cut, group.slow = {2}, {3}
+    group.write(10, size=100_000)
+    assert group.count(wire.Accept) == 7
+    with pytest.raises(ValueError, match="window_bytes is 0"):
+        paxos.FlowLimits(window_bytes=0)
+
+
+def test_a_host_that_has_not_asked_sees_the_messages_of_the_bare_core():
+    groups = Group(flow_control=False), Group(old=(1, 2, 3, 4))
+    for group in groups:
+        group.cut = {2, 3}
+        group.write(5, size=100_000)
+        group.cut = {3}
+        group.expire(1)
+        group.compact()
+        group.cut = set()
+        group.expire(1)
+    assert groups[0].sent == groups[1].sent
+    assert groups[0].executed(3) == 5
+    assert all(isinstance(m, paxos.Message) for _, _, m in groups[0].sent)
+
+
+@pytest.mark.parametrize("loses", ["proposals", "a snapshot"])
+def test_a_server_may_return_without_flow_control(loses):
+    group = Group()
+    group.cut = {2, 3} if loses == "proposals" else {3}
+    group.write(5)
+    if loses == "a snapshot":
+        group.compact()
+    group.nodes[3] = paxos.Node(3, voters=(1, 2, 3), saved=group.nodes[3].state.durable)
+    group.kinds[3], group.cut = paxos.Message, {2}
+    for _ in range(3):
+        group.expire(1)
+    assert group.executed(3) == 5
 
 
 def test_a_server_that_asks_everybody_gets_one_copy():
