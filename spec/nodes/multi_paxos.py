@@ -281,9 +281,13 @@ class MultiPaxos(Node[Id, Message, Applied]):
         self.proposals[self.last_slot] = Proposal(self.ballot, command)
         self.send_if_in_window(self.last_slot)
 
+    def is_slot_undecided(self, slot: int) -> bool:
+        """This leader has proposed in the slot, and has not learned what is chosen there."""
+        return slot in self.proposals and slot > self.applied and slot not in self.chosen
+
     def send_if_in_window(self, slot: int) -> None:
         """A proposal waits until the one that is a window before it has been chosen."""
-        if slot in self.proposals and slot - WINDOW not in self.proposals:
+        if slot in self.proposals and not self.is_slot_undecided(slot - WINDOW):
             self.broadcast(Accept(self.ballot, slot, self.proposals[slot].command))
 
     def on_accept(self, sender: Id, m: Accept) -> None:
@@ -321,9 +325,9 @@ class MultiPaxos(Node[Id, Message, Applied]):
 
     def send_heartbeats(self) -> None:
         """Any message may be lost, so the leader also repeats its oldest open proposals."""
-        end = min(self.proposals, default=0) + REPEATED_SLOTS
+        first = min((slot for slot in self.proposals if self.is_slot_undecided(slot)), default=0)
         for slot, proposal in self.proposals.items():
-            if slot < end:
+            if first <= slot < first + REPEATED_SLOTS:
                 self.broadcast(Accept(self.ballot, slot, proposal.command))
         for peer in Id:
             if peer != self.me:

@@ -39,6 +39,34 @@ def test_multi_paxos_proposes_its_log_again_and_a_late_node_catches_up():
                 assert cluster.sent < 10 * slots  # eight for each slot are needed
 
 
+KEEPER = """
+from ballotproof.spec.nodes import multi_paxos as base
+
+class Keeper(base.MultiPaxos):
+    def announce(self, m: base.Chosen) -> None:
+        {announce}
+"""
+
+
+@pytest.mark.parametrize(
+    "announce",
+    ["self.learn(m); self.broadcast(m)", "self.broadcast(m)"],
+    ids=["at once", "by a message"],
+)
+def test_a_leader_that_keeps_its_chosen_proposals_goes_on(announce, tmp_path):
+    (file := tmp_path / "keeper.py").write_text(KEEPER.format(announce=announce), "utf-8")
+    code, slots = NodeClass(str(file), 3), 150
+    with code.universe:
+        cluster, ballot = SlowNodes(code), multi_paxos.Ballot(1, code.ids[0])
+        for node in cluster.servers.values():
+            node.promised = ballot
+            node.accepted = dict.fromkeys(range(1, slots + 1), multi_paxos.Proposal(ballot, None))
+        cluster.up = frozenset({0, 1, 2})
+        while any(x.applied < slots for x in cluster.servers.values()):
+            cluster.run(100)
+            assert cluster.now < 5000
+
+
 AGED = """
 from dataclasses import replace
 from ballotproof import Cluster
