@@ -58,6 +58,7 @@ from ..runs.options import Options
 from ..runs.project import apply_project_settings
 from ..runs.run_inputs import Input, InputRecorder, Inputs
 from ..runs.settings import effort_from_options
+from ..runs.unasked_files import excuse_refusal, is_unasked
 from ..runs.verdict_cache import VerdictCache
 from ..support.memory_share import sharing_memory
 from ..support.resources import count_processors
@@ -86,6 +87,13 @@ class CheckOrProofJob:
     at: SourceLocation
     key: str | None = None
     module: ModuleType | None = None
+    unasked: Path | None = None
+    """Its file, if ``ci`` has chosen that by itself."""
+
+    def finish_entry(self, entry: ReportEntry, options: Options) -> ReportEntry:
+        if self.unasked is None:
+            return entry
+        return excuse_refusal(entry, self.unasked, strict=options.strict, is_read=True)
 
     @property
     def name(self) -> str:
@@ -134,7 +142,7 @@ def check_and_print(options: Options, deadline: Deadline) -> tuple[list[ReportEn
         if question.key is None or (answer := cache.get(question.key, question.at)) is None:
             new.append(question)
         else:
-            known.append(answer)
+            known.append(question.finish_entry(answer, options))
 
     def print_status(entry: ReportEntry) -> None:
         if not options.json and (entry.code or entry.warnings or not options.quiet):
@@ -151,11 +159,11 @@ def check_and_print(options: Options, deadline: Deadline) -> tuple[list[ReportEn
     is_interrupted, waiting = False, list(new)
     try:
         for question, result in run_jobs(new, options, deadline, cache.inputs) if new else ():
-            if (entry := result.entry).code == ExitCode.INTERRUPTED:
+            if (entry := question.finish_entry(result.entry, options)).code == ExitCode.INTERRUPTED:
                 raise KeyboardInterrupt
             print_status(entry)
             if question.key and question.module:
-                cache.put(question.key, question.at, question.module, entry, result.inputs)
+                cache.put(question.key, question.at, question.module, result.entry, result.inputs)
             entries.append(entry)
             waiting.remove(question)
             keep(entry)
@@ -256,13 +264,21 @@ def collect_jobs(
         name_time_setting(deadline),
         options.jobs or count_processors(),
     )
+
+    def add_unread(entries: list[ReportEntry], unasked: Path | None) -> None:
+        mistakes.extend(
+            excuse_refusal(x, unasked, strict=options.strict, is_read=False) if unasked else x
+            for x in entries
+        )
+
     for file in files:
         at = SourceLocation(Path(shown_path(str(file))).as_posix())
         if file.suffix == ".tla":
             questions.append(CheckOrProofJob(file, at))
             continue
+        unasked = file if is_unasked(file, options.targets) else None
         if file in stopped:
-            mistakes.append(entry_of_stopped_job(f"{at.file}/read", at, stopped[file]))
+            add_unread([entry_of_stopped_job(f"{at.file}/read", at, stopped[file])], unasked)
             continue
         try:
             listed, module = list_models_and_proofs(file), import_file(file)
@@ -273,7 +289,7 @@ def collect_jobs(
                     continue
                 at = SourceLocation(at.file, definition_line_of(found, file))
                 key = compute_question_key(found, keys, options, f"{at.file} {number}")
-                questions.append(CheckOrProofJob(found, at, key, module))
+                questions.append(CheckOrProofJob(found, at, key, module, unasked))
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked", err=options.json)
                 mistakes += [unchecked_protocol_entry(file, reason)] * options.strict
@@ -282,7 +298,7 @@ def collect_jobs(
         except BallotproofError as error:
             from ..runs.report_entries import make_error_entries  # noqa: PLC0415  # brings the engines
 
-            mistakes += make_error_entries(f"{at.file}/read", at, error)
+            add_unread(make_error_entries(f"{at.file}/read", at, error), unasked)
     if slow:
         click.echo(f"{slow} left out as slow; --all checks them too", err=options.json)
     for reason in explain_skipped_files(options.targets, files):

@@ -213,10 +213,28 @@ def verify(
     )
     if not result:
         report = str(result)
+        report += _describe_growth(result, what, constants)
         is_wrapped = result.headline not in report  # tests match the headline as one line
         raise AssertionError(f"{result.headline}\n\n{report}" if is_wrapped else report)
     result.warn()
     return result
+
+
+def _describe_growth(result: Result, what: object, constants: Mapping[str, Any] | None) -> str:
+    """Say which of the caller's constants a failing instance has raised, and how to forbid that."""
+    from .model_check.runs.variant_checks.unaltered_variants import LARGER_INSTANCE  # noqa: PLC0415  # keeps the import light
+
+    evidence = result.verdict.evidence
+    if evidence.model != LARGER_INSTANCE:
+        return ""
+    given = {**(what.constants if isinstance(what, Model) else {}), **(constants or {})}
+    raised = [
+        f"{name} from {given[name]} to {value}"
+        for name, value in evidence.bounds.constants
+        if type(given.get(name)) is int and str(given[name]) != value
+    ]
+    did = f"raised {', '.join(raised)}" if raised else "went beyond your instance"
+    return f"\nverify {did}; pass grow=False to check only the instance that you gave"
 
 
 def prove(

@@ -193,6 +193,13 @@ def _list_files_that_fail_strict(config: pytest.Config) -> list[Path]:
     return config.stash[UNCHECKED_FILES]
 
 
+def _is_unasked(file: Path, config: pytest.Config) -> bool:
+    from .model_check.runs.unasked_files import is_unasked  # noqa: PLC0415  # see above
+
+    named = (config.invocation_params.dir / x.partition("::")[0] for x in config.args)
+    return is_unasked(file, named)
+
+
 def _find_stopped_import(file: Path, config: pytest.Config) -> str | None:
     """Return the report of an import that does not end within the project's ``time``."""
     from .model_check.runs.limits import project_jobs  # noqa: PLC0415  # see above
@@ -243,7 +250,10 @@ class SpecificationFileCollector(pytest.File):
             else:
                 self.config.stash.setdefault(WARNINGS, []).extend(reports)
         except BallotproofError as error:
-            raise self.CollectError(str(error)) from None
+            if _is_strict(self.config) or not _is_unasked(self.path, self.config):
+                raise self.CollectError(str(error)) from None
+            report = f"{self.path.name} cannot be read, so it was not checked: {error}"
+            self.config.stash.setdefault(WARNINGS, []).append(report)
 
 
 class UncheckedFileCollector(pytest.File):
@@ -284,10 +294,15 @@ class _SpecificationTestItem(pytest.Item):
         from .model_check.answers.plain_text import escape_commands  # noqa: PLC0415  # see above
         from .model_check.answers.verdict import ExitCode  # noqa: PLC0415  # likewise
         from .model_check.runs.limits.project_jobs import check_within_project_limit  # noqa: PLC0415  # likewise
+        from .model_check.runs.unasked_files import excuse_refusal  # noqa: PLC0415  # likewise
 
         entry = check_within_project_limit(self.found or self.path, self.path, self._read_options())
         if entry.code == ExitCode.INTERRUPTED:
             raise KeyboardInterrupt
+        if entry.code and _is_unasked(self.path, self.config):
+            entry = excuse_refusal(entry, self.path, strict=_is_strict(self.config), is_read=True)
+            if not entry.code:
+                pytest.skip(escape_commands("; ".join(entry.warnings)))
         self.user_properties += [("exit_code", int(entry.code)), ("verdict", entry.headline)]
         self.user_properties += [("warning", x) for x in entry.warnings]
         if entry.code:
