@@ -334,7 +334,7 @@ def guide(skill: bool) -> int:
     metavar="DIR",
     help="The output directory. [default: the current one]",
 )
-@click.option("--force", is_flag=True, help="Overwrite existing files.")
+@click.option("--force", is_flag=True, help="Replace existing files, and keep copies.")
 @click.option(
     "--steps", type=click.IntRange(min=0), metavar="N", help="dot, itf: take at most N steps."
 )

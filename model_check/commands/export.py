@@ -21,6 +21,7 @@ from ..explore.search import Limits
 from ..frontend.read import read
 from ..runs.options import Options
 from ..runs.settings import apply_options_to_model
+from ..support.text_files import replace_text
 from .common import echo_lines
 from .run_models import select_models
 from .targets import models_of_target
@@ -48,11 +49,12 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
         if not force and (there := ", ".join(str(p) for p in old if old[p] != files[p])):
             raise UsageError(f"{there} would be replaced: add --force, or name another DIR")
         folder.mkdir(parents=True, exist_ok=True)
-        for path, text in files.items():
-            path.write_text(text, encoding="utf-8")
+        copies = [x for path, text in files.items() if (x := replace_text(path, text))]
     except OSError as error:
         raise UsageError(f"{error.filename or folder}: {error.strerror}") from None
     echo_lines([f"{first.identity}: {', '.join(map(str, files))}", *notes])
+    if copies:
+        echo_lines(f"kept what was replaced: {', '.join(map(str, copies))}")
     if others and to not in ("smt2", "latex"):
         named = ", ".join(f.identity for f in others[:3])
         echo_lines(f"other instances: {named}{', ...' * (len(others) > 3)}")

@@ -49,7 +49,7 @@ if TYPE_CHECKING:
     "--write",
     "Write the inferred proof as a new Python file, which is checked without a search.",
 )
-@click.option("--force", is_flag=True, help="Let --write replace a proof that it wrote before.")
+@click.option("--force", is_flag=True, help="Let --write replace its proof, and keep a copy.")
 @click.option(
     "--bounded", is_flag=True, help="Check the proof's finite instances, with counterexamples."
 )

@@ -81,7 +81,7 @@ def write_counterexample_files(
         return
     behaviour = first.behaviour
     from ..convert.replay_module import build_replay_module  # noqa: PLC0415  # likewise
-    from ..support.text_files import write_text  # noqa: PLC0415  # only on request
+    from ..support.text_files import replace_text, write_text  # noqa: PLC0415  # only on request
     from ..tla.large_stack import run_on_large_stack  # noqa: PLC0415  # likewise
 
     if options.itf is not None:
@@ -91,8 +91,8 @@ def write_counterexample_files(
         module, configuration = run_on_large_stack(
             lambda: build_replay_module(behaviour, found.model.load(), file.stem)
         )
-        write_text(file, module)
-        write_text(file.with_suffix(".cfg"), configuration)
+        replace_text(file, module)
+        replace_text(file.with_suffix(".cfg"), configuration)
 
 
 def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int:

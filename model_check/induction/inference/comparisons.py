@@ -62,7 +62,9 @@ def at_current_value(message: Predicate, place: Predicate) -> Iterator[Predicate
         if len(place.clauses) == 1:
             own = place.clauses[0].parts[0].apply([to])
             clauses = tuple(
-                t.test(t.compare(x.parts[0], "==", own)) if x.parts[1:] == (number,) else x
+                t.test(t.compare(x.parts[0], "==", own))
+                if x.parts[1:] == (number,)
+                else x.substitute({number: own})
                 for x in message.clauses
             )
             yield replace(

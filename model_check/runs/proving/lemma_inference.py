@@ -24,6 +24,7 @@ from ...induction.bounded.bounded_json import encode_itf_trace
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof, build_starting_proof
 from ...support.shell import quote_word
+from ...support.text_files import replace_text
 from ..options import Options
 from ..settings import apply_instance_options
 from .infer import InferenceResult
@@ -140,15 +141,19 @@ def write_inferred_proof(
         else:
             text = source.format_proof_file(path.parent, is_proved=made.code is ExitCode.HOLDS)
             does = "checks it without searching"
-        path.write_text(text, encoding="utf-8")
+        copy = replace_text(path, text)
     except OSError as error:
         raise UsageError(f"{path} cannot be written: {error.strerror}") from error
     file, of = quote_word(str(path)), made.source.start.proof.of
     home = Path(getattr(sys.modules[of.__module__], "__file__", None) or "").resolve()
     is_loose = "." not in of.__module__ and of not in IMPORTED_FROM
+    if copy is not None:
+        wrote = f"wrote {file}, and kept the earlier one as {quote_word(str(copy))}"
+    else:
+        wrote = f"wrote {file}"
     if is_loose and home.parent != path.resolve().parent:
-        return f"wrote {file}; move it beside {home.name}, which it imports, to check it"
-    return f"wrote {file}; `ballotproof prove {file}` {does}"
+        return f"{wrote}; move it beside {home.name}, which it imports, to check it"
+    return f"{wrote}; `ballotproof prove {file}` {does}"
 
 
 def _extends(found: FoundProof, file: Path) -> bool:
@@ -167,7 +172,10 @@ def _check_safe_to_overwrite(file: Path, found: Sequence[FoundProof], *, force: 
     is_ours = is_inferred_proof(file) or is_starter_file(file)
     is_renewable = is_ours and not any(_extends(x, file) for x in found)
     if is_renewable and not force:
-        raise UsageError(f"{file} exists; add --force to replace it, or give --write another name")
+        raise UsageError(
+            f"{file} exists; add --force to replace it and keep a copy, "
+            "or give --write another name"
+        )
     if file.exists() and not is_renewable:
         raise UsageError(f"{file} exists; delete it, or give --write another name")
     if not file.parent.is_dir():

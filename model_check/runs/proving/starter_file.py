@@ -67,17 +67,19 @@ def is_starter_file(file: Path) -> bool:
 @contextmanager
 def leaving_starter_file(name: str | None, start: StartingProof | None) -> Generator[None]:
     """Within the block, a new file of this name has the lemmas that the search starts from. So the
-    author gets that much even if a limit kills the process."""
+    author gets that much even if a limit kills the process. If the author edits it, it stays."""
     if name is None or start is None or not may_start_argument(start) or Path(name).exists():
         yield
         return
+    text = format_starter_file(ProofSource(start))
     with suppress(OSError):  # the final write reports it
-        Path(name).write_text(format_starter_file(ProofSource(start)), encoding="utf-8")
+        Path(name).write_text(text, encoding="utf-8")
     try:
         yield
     finally:
         with suppress(OSError):
-            Path(name).unlink()
+            if Path(name).read_text("utf-8", "replace") == text:
+                Path(name).unlink()
 
 
 def format_starter_file(source: ProofSource, broken: Collection[str] = ()) -> str:

@@ -6,7 +6,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from ballotproof.model_check.discovery.discover import find_models, find_proofs
+from ballotproof.model_check.induction.inference.lemma import Lemma, Literal
+from ballotproof.model_check.induction.inference.lemma_source import LemmaWriter
+from ballotproof.model_check.induction.inference.predicates import Stage
 from ballotproof.model_check.induction.inference.proof_source import ProofSource
+from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.runs.proving import proof_subject
@@ -41,6 +45,42 @@ def test_an_interrupted_search_says_why_and_writes_a_draft(tmp_path, monkeypatch
     assert "PROOFS" not in (tmp_path / "draft.py").read_text("utf-8")
     code, said = run_here(["prove", "draft.py", "--jobs=1"], tmp_path)
     assert (code, "visibility  not inductive" in said) == (14, True), said
+
+
+def test_no_edit_of_the_author_is_lost(tmp_path, monkeypatch):
+    draft, edits = tmp_path / "draft.py", []
+
+    def edit_and_interrupt(subject, _):
+        edits.append(f"{draft.read_text('utf-8')}# edit {len(edits)}\n")
+        draft.write_text(edits[-1], "utf-8")
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(inference, "run", edit_and_interrupt)
+    shutil.copy(GUIDE / "dependencies.py", tmp_path)
+    words = ["prove", "dependencies.py", "--jobs=1", "--write", "draft.py"]
+    assert "kept the earlier one as draft.py.bak" in run_here(words, tmp_path)[1]
+    assert "draft.py.2.bak" in run_here([*words, "--force"], tmp_path)[1]
+    assert [(tmp_path / x).read_text("utf-8") for x in ("draft.py.bak", "draft.py.2.bak")] == edits
+
+
+def test_each_predicate_of_the_guide_can_be_written_as_a_lemma(tmp_path, monkeypatch):
+    """Which predicates the real search puts into its lemmas depends on the solvers."""
+    written = []
+
+    def write_each(search, *_):
+        for stage in Stage:
+            search.vocabulary.translate_stage(stage)
+        for p in search.vocabulary.formulas:
+            lemma = Lemma(p.sorts, (Literal(p, tuple(range(len(p.sorts))), True),), frozenset())
+            written.append(LemmaWriter(()).lemma_to_source(lemma).expression)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(LemmaSearch, "run", write_each)
+    shutil.copy(GUIDE / "dependencies.py", tmp_path)
+    code, said = run_here(["prove", "dependencies.py", "--jobs=1"], tmp_path)
+    assert code == 130, said
+    assert any(".me not in" in x or ".me in" in x for x in written)
+    assert not any("$" in x for x in written)
 
 
 def test_the_draft_for_a_variant_has_the_lemmas_and_hints_of_its_base(tmp_path):
