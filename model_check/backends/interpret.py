@@ -21,8 +21,10 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import InternalError, Span, SpecError
 from ...spec.lang.execute import Execution, Snapshot
+from ...spec.lang.long_loops import is_loop_limit, loops_end
 from ...spec.lang.mistakes import none_used
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import Protocol
 from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
 from ..ir import nodes as n
@@ -498,6 +500,8 @@ class Interpreter:
         try:
             run(self._plain_python_execution())
         except SpecError as found:  # for a stored None, plain Python knows only the method
+            if is_loop_limit(found) and is_cluster(self.model.protocol):
+                found.is_stricter = loops_end(lambda: run(self._plain_python_execution()))
             if not isinstance(error, UnexpectedNoneError) or found.code != "BP505":
                 raise
         if isinstance(error, UnexpectedNoneError):

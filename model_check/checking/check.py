@@ -13,8 +13,7 @@ from dataclasses import replace
 from typing import Any, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import IntTooLarge, SpecError, Unsupported, UsageError
-from ...spec.lang.leniency import is_error_of_translation
+from ...spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
 from ...spec.lang.model import Deadlocks, Model
 from ...spec.lang.model import Holds as ExpectHolds
 from ...spec.lang.model import Violated as ExpectViolated
@@ -216,12 +215,12 @@ def sample_random_behaviours(
 
 # ------------------------------------------------------------------------------------- stages
 def _load_and_run(model: AnyModel, plan: Plan, search: Callable[[Loaded], Exploration]) -> Verdict:
-    """Node code that relies on the order of a dict, a negative index or a large int is checked
+    """Node code that exceeds a limit of the translation (:mod:`.plain_python`) is checked
     again as plain Python. If that is not possible, or it relies on the order of a set, the error
     stands. The two ways count states differently, and a model may record the counts of either."""
     if not (isinstance(model, Model) and is_cluster(model.protocol)):
         return _load_and_run_once(model, plan, search)
-    from .plain_python import LARGE_INT, RECORDED_COUNT, find_shared_object  # noqa: PLC0415  # loads the front end
+    from .plain_python import RECORDED_COUNT, choose_fallback, find_shared_object  # noqa: PLC0415  # loads the front end
 
     deadline = Deadline(plan.limits.seconds)
 
@@ -234,13 +233,13 @@ def _load_and_run(model: AnyModel, plan: Plan, search: Callable[[Loaded], Explor
 
     try:
         verdict = _load_and_run_once(model, plan, search)
-    except (RuntimeErrorWithTrace, IntTooLarge) as error:
-        if isinstance(error, SpecError) and not is_error_of_translation(error):
+    except BallotproofError as error:
+        if (reason := choose_fallback(error)) is None:
             raise
         try:
-            return run_again(error if isinstance(error, SpecError) else LARGE_INT)
+            return run_again(reason)
         except SpecError as second:
-            if second is LARGE_INT or second.code == Diagnostic.NODE_CLASS.code:
+            if second is reason or second.code == Diagnostic.NODE_CLASS.code:
                 raise error from None
             raise
     is_translated = verdict.evidence.remarks.is_translated

@@ -130,8 +130,11 @@ def slug_of(name: str) -> str:
 
     >>> slug_of("3 acceptors, 2 ballots")
     '3-acceptors-2-ballots'
+
+    A name without Latin letters or digits keeps its own.
     """
-    return re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
+    own = "".join(x if x.isprintable() and not (x.isascii() or x.isspace()) else " " for x in name)
+    return re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-") or "-".join(own.lower().split())
 
 
 # ------------------------------------------------------------------------------ what is shipped

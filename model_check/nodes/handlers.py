@@ -14,7 +14,8 @@ from types import CoroutineType, GeneratorType
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import BallotproofError, SpecError
+from ...spec.lang.errors import BallotproofError, Span, SpecError
+from ...spec.lang.long_loops import is_loop_limit, loops_end
 from ...spec.lang.mistakes import explained, innermost_span
 from ...spec.lang.mutable_values import current_host
 from ...spec.lang.node import durable_fields, node_types
@@ -216,6 +217,7 @@ class Handlers:
         self.is_frozen = False
         """Whether an entry that is not known yet is ``UNKNOWN``, and no handler is called."""
         self.calls = 0
+        self._loop_ends: dict[Span | None, bool] = {}
         self.share: Callable[[frozenset[Any]], frozenset[Any]] = cache(lambda x: x)
         self.errors: dict[tuple[object, ...], SpecError] = {}
         self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
@@ -291,7 +293,25 @@ class Handlers:
 
     def call_in_python(self, fields: Fields, given: Input) -> list[Effects]:
         """Call a handler with all checks, whether or not its effects are known."""
-        return self._validated(fields, self._prepare_call(fields, given))
+        found = self._validated(fields, self._prepare_call(fields, given))
+        for x in found:
+            if x.error is not None and is_loop_limit(x.error):
+                self._mark_if_loop_ends(x.error, fields, given)
+        return found
+
+    def _mark_if_loop_ends(self, error: SpecError, fields: Fields, given: Input) -> None:
+        """Each loop is tried once, since an endless one takes long."""
+
+        def call() -> None:
+            for x in self.call(fields, given):
+                if x.error is not None:
+                    raise x.error
+
+        if error.span not in self._loop_ends:
+            reads = self.nodes.reads[:]
+            self._loop_ends[error.span] = loops_end(call)
+            self.nodes.reads[:] = reads
+        error.is_stricter = self._loop_ends[error.span]
 
     def _validated(self, fields: Fields, call: Call) -> list[Effects]:
         if self.validate is None:

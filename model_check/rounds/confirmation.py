@@ -11,6 +11,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import action_parameters
 from ...spec.lang.leniency import is_error_of_translation
+from ...spec.lang.long_loops import is_loop_limit, loops_end
 from ...spec.lang.model import Model
 from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import roles_of
@@ -92,10 +93,16 @@ def find_harmless_error_of_translation(
     model: Model, reading: Reading, script: Sequence[Cue]
 ) -> SpecError | None:
     """Return the error at the end of a run of translated code, if plain Python need not have it:
-    Python gives its dicts an order, and accepts a negative index."""
+    Python gives its dicts an order, and accepts a negative index and a long loop."""
     if not reading.is_translated or needs_whole_states(model):
         return None
-    if not is_error_of_translation(error := confirm(model, reading, script).error):
+
+    def repeat() -> None:
+        if (raised := confirm(model, reading, script).error) is not None:
+            raise raised
+
+    error = confirm(model, reading, script).error
+    if not (loops_end(repeat) if is_loop_limit(error) else is_error_of_translation(error)):
         return None
     try:
         plain = confirm(model, reading._replace(is_translated=False), script).error

@@ -145,7 +145,7 @@ class Simulator:
         for target, batch in edges:
             if batch or target != local:
                 error = graph.error_of(target) if graph.errors else None
-                if error is not None and error.code in LIMITS:
+                if error is not None and error.code in LIMITS and not error.is_stricter:
                     self.limit = self.limit or error
                     continue
                 before, after = graph.states[local], graph.states[target]

@@ -11,6 +11,7 @@ import multiprocessing
 import os
 import signal
 import time
+import warnings
 from collections.abc import Callable, Generator, Iterator, Sequence
 from concurrent.futures import BrokenExecutor, Executor, Future, wait
 from contextlib import ExitStack, contextmanager, suppress
@@ -56,6 +57,16 @@ def can_fork() -> bool:
     return "fork" in multiprocessing.get_all_start_methods() and main_thread().is_alive()
 
 
+@contextmanager
+def _forking_beside_threads() -> Generator[None]:
+    """Silence Python's warning about a fork in a process with threads, which ``-W error`` would
+    raise after the child has started. Every open pool has threads, and so has pytest. A worker
+    never uses their queues, so it does not wait for a lock that one of them held at the fork."""
+    with warnings.catch_warnings():
+        warnings.filterwarnings("ignore", "This process .* is multi-threaded", DeprecationWarning)
+        yield
+
+
 _has_siblings = [False]
 
 
@@ -87,7 +98,8 @@ class _InterruptSafePool(ProcessPoolExecutor):
         """Submit a task. Workers are forked here, so Ctrl-C must wait until they ignore it."""
         before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGALRM})
         try:
-            return super().submit(fn, *args, **kwargs)
+            with _forking_beside_threads():
+                return super().submit(fn, *args, **kwargs)
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, before)
 

@@ -19,6 +19,7 @@ __all__ = [
     "Span",
     "SpecError",
     "SpecErrors",
+    "TooLargeForNativeCode",
     "Unsupported",
     "UsageError",
 ]
@@ -100,7 +101,7 @@ class SpecError(BallotproofError):
     counts_from_end = False
     """True for a computed negative index or bound of a slice, if Python itself accepts it."""
     is_stricter = False
-    """True for an error of a method's normal form, which the method as it is written lacks."""
+    """True for an error of a method's normal form or of a long loop, which plain Python lacks."""
     blamed: Span | None = None
     """The user's line that has led to the error, if ``span`` is in the code of a base."""
 
@@ -214,7 +215,11 @@ class Unsupported(BallotproofError):
     """A backend cannot express this specification; the message names one that can."""
 
 
-class IntTooLarge(Unsupported):
+class TooLargeForNativeCode(Unsupported):
+    """A value or a method exceeds a limit of native code, which plain Python does not have."""
+
+
+class IntTooLarge(TooLargeForNativeCode):
     """An int does not fit into a word of native code."""
 
 

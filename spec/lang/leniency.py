@@ -1,8 +1,9 @@
 """Run-time errors that translated code has, and plain Python does not.
 
 Translated dicts have no order that could break a tie (:mod:`.ties`), and translated sequences take
-no computed negative index. Node code may rely on both, because Python defines its meaning. After
-such an error, ``check`` therefore starts again with the handlers as plain Python.
+no computed negative index. A translated ``while`` has few rounds (:mod:`.long_loops`). Node code
+may rely on more, because Python defines its meaning. After such an error, ``check`` therefore
+starts again with the handlers as plain Python.
 """
 
 from __future__ import annotations

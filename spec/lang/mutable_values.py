@@ -131,18 +131,21 @@ def _unchanged(value: Any) -> Any:
     return value
 
 
-def _make_copier(annotation: Any, *, thaw: bool, whole: Any = None) -> Copy | None:
+def _make_copier(
+    annotation: Any, *, thaw: bool, whole: Any = None, within: Mapping[type, Copy | None] = {}
+) -> Copy | None:
     """Return a function that copies a value, in either form, to its mutable or its stored form; or
-    None if the two are the same. ``whole`` is the stored container of a whole field."""
+    None if the two are the same. ``whole`` is the stored container of a whole field.
+    ``within`` has the copier of each record that contains this value, and may recur in it."""
     origin, arguments = get_origin(annotation), get_args(annotation)
     if origin is defaultdict:  # its record knows the factory
-        return _make_copier(GenericAlias(dict, arguments), thaw=thaw, whole=whole)
+        return _make_copier(GenericAlias(dict, arguments), thaw=thaw, whole=whole, within=within)
     if origin is None:
         is_record = getattr(annotation, "__record__", False)
-        return _make_record_copier(annotation, thaw=thaw) if is_record else None
+        return _make_record_copier(annotation, thaw=thaw, within=within) if is_record else None
     if origin is FrozenDict:  # an arbitrary state may have several pairs for one key
         return lambda value: value and _pairs(dict(value))
-    copiers = [_make_copier(x, thaw=thaw) for x in arguments]
+    copiers = [_make_copier(x, thaw=thaw, within=within) for x in arguments]
     is_mutable = origin in (list, deque, set, dict, Counter) or (
         origin in (Map, Set) and whole is None
     )
@@ -193,12 +196,21 @@ def _copy_network(old: Network[Any], each: Copy) -> Network[Any]:
     return new
 
 
-def _make_record_copier(cls: Any, *, thaw: bool) -> Copy | None:
+def _make_record_copier(cls: Any, *, thaw: bool, within: Mapping[type, Copy | None]) -> Copy | None:
+    """A record that refers to its own class needs a copy only if another part of it does."""
+    if cls in within:
+        return within[cls]
     hints = written_hints_of(cls)
-    copiers = {f.name: _make_copier(hints[f.name], thaw=thaw) for f in fields(cls)}
-    for name, factory in default_dicts_of(cls).items() if thaw else ():
-        steps: list[Copy] = [copiers[name] or _unchanged, partial(defaultdict, factory)]
-        copiers[name] = partial(_apply_all, steps)
+
+    def make_field_copiers(own: Copy | None) -> dict[str, Copy | None]:
+        inside = {**within, cls: own}
+        made = {f.name: _make_copier(hints[f.name], thaw=thaw, within=inside) for f in fields(cls)}
+        for name, factory in default_dicts_of(cls).items() if thaw else ():
+            steps: list[Copy] = [made[name] or _unchanged, partial(defaultdict, factory)]
+            made[name] = partial(_apply_all, steps)
+        return made
+
+    copiers = make_field_copiers(None)
     if (issubclass(cls, tuple) or cls.__dataclass_params__.frozen) and not any(copiers.values()):
         return None
 
@@ -207,4 +219,5 @@ def _make_record_copier(cls: Any, *, thaw: bool) -> Copy | None:
             return value
         return cls(**{k: (copy or _unchanged)(getattr(value, k)) for k, copy in copiers.items()})
 
+    copiers = make_field_copiers(copy_record)
     return copy_record

@@ -47,6 +47,15 @@ MAX_BAG_COPIES = 2
 MAX_VALUES = 200_000
 """The maximum number of values of a sort that can be encoded."""
 
+MOST_COUNTED_BITS = 1 << 20
+"""The number of sets of sets would not fit into memory, so counting stops at this many bits."""
+
+
+def _power(base: int, exponent: int) -> int:
+    if (base.bit_length() - 1) * exponent > MOST_COUNTED_BITS:
+        return 1 << MOST_COUNTED_BITS
+    return int(base**exponent)
+
 
 class ValueEnumerator:
     """Enumerates the values of each sort in one instance, within the model's limits.
@@ -115,7 +124,7 @@ class ValueEnumerator:
                 assert_never(sort)
 
     def count_values(self, sort: Sort) -> int:
-        """Return the number of values of a sort."""
+        """Return the number of values of a sort, or a lower bound if that is astronomical."""
         match sort:
             case BoolSort() | ElementSort() | SubsetSort() | EnumSort():
                 return self.codec.sort_size(sort)
@@ -131,18 +140,14 @@ class ValueEnumerator:
             case TupleSort():
                 return prod(map(self.count_values, sort.items))
             case SeqSort():
-                return int(
-                    sum(
-                        self.count_values(sort.of) ** k
-                        for k in range(self.max_sequence_length() + 1)
-                    )
-                )
+                items = self.count_values(sort.of)
+                return sum(_power(items, k) for k in range(self.max_sequence_length() + 1))
             case SetSort():
-                return 1 << self.count_values(sort.of)
+                return _power(2, self.count_values(sort.of))
             case BagSort():
-                return int((MAX_BAG_COPIES + 1) ** self.count_values(sort.of))
+                return _power(MAX_BAG_COPIES + 1, self.count_values(sort.of))
             case MapSort():
-                return int(self.count_values(sort.value) ** self.codec.sort_size(sort.key))
+                return _power(self.count_values(sort.value), self.codec.sort_size(sort.key))
             case _:
                 assert_never(sort)
 

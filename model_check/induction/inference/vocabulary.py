@@ -20,6 +20,7 @@ from ...frontend.read import read
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
+from ...ir.walk import subexpressions
 from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
 from ..obligations.proof_obligations import VerificationConditions
@@ -150,6 +151,8 @@ class PredicateVocabulary:
         kinds of its ints."""
         made, kinds, allowed = {}, self.protocol.kinds, {*self.sorts, s.INT}
         for p, (names, body) in self._read([p for p in predicates if allowed >= set(p.sorts)]):
+            if not self._has_only_known_sorts(body):
+                continue
             pairs = list(zip(names, p.sorts, strict=True))
             shapes = {
                 x: kinds.of_whole(sort.of) if isinstance(sort, WholeValues) else Shape()
@@ -161,6 +164,14 @@ class PredicateVocabulary:
                 made[p] = p if sorts == p.sorts else replace(p, sorts=sorts)
                 self.formulas[made[p]] = PredicateFormula(names, self.protocol.rewrite(body))
         return made
+
+    def _has_only_known_sorts(self, body: n.Expr) -> bool:
+        """A helper that nothing calls may mention a sort that the instances do not have."""
+        parts = [*subexpressions(body)]
+        sorts = {e.sort for e in parts}
+        sorts |= {x.sort for e in parts if isinstance(e, n.Fold) for x in e.generators}
+        named = (x for x in sorts if isinstance(x, s.ElementSort | s.SubsetSort))
+        return all(x in self.protocol.spec.sorts for x in named)
 
     def _model_of(self, protocol: type) -> Model:
         return Model(name="atoms", protocol=protocol, network=self.proof.network or SetNetwork())

@@ -8,7 +8,7 @@ from functools import cached_property, lru_cache
 from typing import TypeVar
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import Unsupported
+from ....spec.lang.errors import TooLargeForNativeCode, Unsupported
 from ...backends.codec import Codec, State, Value
 from ...ir import nodes as n
 from ...ir.sorts import (
@@ -97,7 +97,7 @@ class Layout:
         try:
             return self.shape_for_sort(f.sort, self.prefix + f.name)
         except Unsupported as reason:
-            raise Unsupported(f"{f.span}: the field `{f.name}`: {reason}") from None
+            raise type(reason)(f"{f.span}: the field `{f.name}`: {reason}") from None
 
     def _assign_lane_positions(self) -> None:
         """Put each lane into the first word that has room for it (first-fit bin packing)."""
@@ -188,7 +188,7 @@ class Layout:
 
     def _check_lane_count(self, shape: Holder) -> Holder:
         if len(shape.lanes) > MOST_LANES:
-            raise Unsupported(
+            raise TooLargeForNativeCode(
                 f"{shape.room} elements of {shape.sort.of} are too many; {USE_INTERPRETER}"
             )
         return shape

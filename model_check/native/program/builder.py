@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import Unsupported
+from ....spec.lang.errors import TooLargeForNativeCode
 from ...backends.codec import Codec
 from ...backends.symmetry import SymmetryGroup
 from ...ir import nodes as n
@@ -38,6 +38,7 @@ from ..lower.lowering import Lowering
 from ..lower.outlining import split_long_functions
 from ..lower.packing import Packing
 from ..machine.interface import APART, BUCKET, LOOKAHEAD, NEVER, Meta, Status, Walk
+from ..machine.parsing import ascii_name
 from . import property_memo
 from .compression import compression_constants
 from .hashing import generate_hash_functions
@@ -93,7 +94,7 @@ def generate_program(
         builder.bulk_initial = bulk_initial
         return builder.build()
     except RecursionError:
-        raise Unsupported(
+        raise TooLargeForNativeCode(
             f"{spec.span}: an action or property nests too deeply for native code; "
             f"{USE_INTERPRETER}"
         ) from None
@@ -143,7 +144,7 @@ class _ProgramBuilder:
         acts, branch_flags = self.generate_actions()
         successors = max(1, sum(a.successors for a in acts))
         if len(acts) > MOST_ACTIONS:
-            raise Unsupported(
+            raise TooLargeForNativeCode(
                 f"{self.spec.span}: more than {MOST_ACTIONS} actions; "
                 "the interpreter can run it (--engine interpret)"
             )
@@ -270,7 +271,7 @@ class _ProgramBuilder:
         parts = []
         for p in self.selected_properties(n.PropertyKind.INVARIANT):
             for i, e in enumerate(self.conjuncts(p)):
-                written = self.lowering.generate_state_predicate(f"inv_{p.name}_{i}", e)
+                written = self.lowering.generate_state_predicate(f"inv_{ascii_name(p.name)}_{i}", e)
                 parts.append(_PropertyConjunct(written, frozenset(components_read(e))))
         self.add_per_action_property_check("check_invariants", "st, s, a, tmp", "st, s, tmp", parts)
         if self.bulk_initial:
@@ -328,7 +329,8 @@ class _ProgramBuilder:
             for i, e in enumerate(self.conjuncts(p)):
                 parts.append(
                     _PropertyConjunct(
-                        self.lowering.generate_state_predicate(f"con_{p.name}_{i}", e), frozenset()
+                        self.lowering.generate_state_predicate(f"con_{ascii_name(p.name)}_{i}", e),
+                        frozenset(),
                     )
                 )
         self.constrained = bool(parts)
@@ -345,7 +347,9 @@ class _ProgramBuilder:
             (body,) = p.body
             assert isinstance(body, n.Return)
             assert body.value is not None
-            written = self.lowering.generate_state_predicate(f"terminal_{p.name}", body.value)
+            written = self.lowering.generate_state_predicate(
+                f"terminal_{ascii_name(p.name)}", body.value
+            )
             if written.constant is None:
                 lines += [
                     f"    r = {written.name}(st, s, tmp)", "    if r != 0:", "        return r"
@@ -374,7 +378,7 @@ class _ProgramBuilder:
         del asked[Source.MOST_PENDING :]  # the others get a search of their own, if they need one
         lines = ["def update_pending(st, s, left, tmp):"]
         for i, (name, e) in enumerate(asked):
-            written = self.lowering.generate_state_predicate(f"see_{i}_{name}", e)
+            written = self.lowering.generate_state_predicate(f"see_{i}_{ascii_name(name)}", e)
             if written.constant is not None:
                 if written.constant:
                     lines.append(f"    left = left & {~(1 << i)}")
@@ -403,12 +407,14 @@ class _ProgramBuilder:
         still: list[_PropertyConjunct] = []
         for p in self.selected_properties(n.PropertyKind.STEP_INVARIANT):
             for i, e in enumerate(self.conjuncts(p)):
-                name = f"step_{p.name}_{i}"
+                name = f"step_{ascii_name(p.name)}_{i}"
                 reads = frozenset(components_read(e, after=True))
                 parts.append(
                     _PropertyConjunct(self.lowering.generate_step_predicate(name, e), reads)
                 )
-                same = self.lowering.generate_step_predicate(f"still_{p.name}_{i}", e, still=True)
+                same = self.lowering.generate_step_predicate(
+                    f"still_{ascii_name(p.name)}_{i}", e, still=True
+                )
                 still.append(_PropertyConjunct(same, frozenset()))
         for r in self.spec.refinements:
             if self.selected is not None and r.name not in self.selected:
@@ -418,9 +424,11 @@ class _ProgramBuilder:
             plain = is_identity_mapping(r)
             prefix = "" if plain else f"{r.name}:"
             layout = Layout(r.abstract, self.abstract[r.name], self.bounds, prefix)
-            lowering = Lowering(r.abstract, layout, self.out, f"{r.name}_")
+            lowering = Lowering(r.abstract, layout, self.out, f"{ascii_name(r.name)}_")
             assert isinstance(self.lowering, Lowering)
-            written = self.lowering.generate_refinement_test(f"refine_{r.name}", r, lowering)
+            written = self.lowering.generate_refinement_test(
+                f"refine_{ascii_name(r.name)}", r, lowering
+            )
             values = [b.value for b in r.bindings] + [e for _, e in r.mapping]
             reads = frozenset().union(*(components_read(e) for e in values))
             others = {f.name: f for f in r.abstract.functions}

@@ -17,6 +17,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir import walk
 from ...passes.inline_effects import inline_effects
+from ..machine.parsing import ascii_name
 from . import layout as at
 from .expressions import lower, refuse
 from .own_actions import write_own_actions
@@ -120,7 +121,9 @@ def _write_take_step(
     program: ProgramWriter, actions: Sequence[n.Action], sorts: dict[int, ir.Sort]
 ) -> None:
     for action in actions:
-        with program.function(f"take_{action.name}", [x.name for x in action.parameters]) as f:
+        with program.function(
+            f"take_{ascii_name(action.name)}", [x.name for x in action.parameters]
+        ) as f:
             lower_block(_without_choices(action.body, program.spec), f)
     with program.function("take_step", ["event"]) as f:
         event = f.names["event"]
@@ -130,7 +133,7 @@ def _write_take_step(
             with f.block(f"if {code} == {ACTIONS[action.name]}:"):
                 sort = sorts.get(ACTIONS[action.name])
                 arguments = [_read_argument(x, event, sort, f) for x in action.parameters]
-                f.write(f"return take_{action.name}({', '.join(arguments)})")
+                f.write(f"return take_{ascii_name(action.name)}({', '.join(arguments)})")
         with f.block(f"if {code} == {at.OWN}:"):
             f.write(f"return take_own_step({event} >> {at.PAYLOAD_SHIFT})")
         f.write(f"fail({at.DISABLED})")

@@ -12,6 +12,7 @@ import select
 import signal
 import sys
 import time
+import warnings
 from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
@@ -101,7 +102,9 @@ def fork_watchdog(lifeline: int, owner: int) -> None:
     stopped with them. It leaves when this process ends, which closes a second pipe.
     """
     ended, _ = os.pipe()
-    if between := os.fork():
+    with warnings.catch_warnings(action="ignore"):  # of threads, which the watchdog never needs
+        between = os.fork()
+    if between:
         os.close(ended)
         os.waitpid(between, 0)
         return

@@ -11,9 +11,10 @@ from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.rounds.campaign import Campaign, Shard, is_translated
 from ballotproof.spec.lang import Holds as ExpectHolds
-from ballotproof.spec.lang.errors import IntTooLarge
+from ballotproof.spec.lang.errors import IntTooLarge, SpecError
 
 from ...agree.two_engines import loaded
+from ...docs.command import run_here
 
 DATA = Path(__file__).parents[2] / "data" / "as_python"
 
@@ -51,6 +52,40 @@ def test_a_recursion_may_be_deeper_than_a_translated_loop_is_long():
         assert is_translated(model)
         assert isinstance(check(model), Holds)
     with load("deep_recursion", "(0, 40)", "(0, 32)") as (model,):
+        assert isinstance(check(model), Violated)
+
+
+@pytest.mark.parametrize(
+    ("name", "states", "note"),
+    [("long_loop", 61, "(BP521)"), ("large_default", 631, "too large for native code")],
+)
+def test_a_limit_of_the_translation_falls_back(name, states, note):
+    code, said = run_here(["check", f"{name}.py", "--no-grow", "--jobs=1"], DATA)
+    assert (code, f"{states} states" in said, note in said) == (0, True, True), said
+
+
+def test_the_sampling_finds_a_bug_behind_a_long_loop():
+    with load("long_loop", "x == 100", "x == 32") as (model,):
+        campaign = Campaign([model], is_translated=True, follows_dict_order=True)
+        assert campaign.run(0.05).failure.violation.name == "hundred"
+
+
+def test_an_endless_loop_stays_an_error():
+    with (
+        load("long_loop", "delay_ms -= 10", "delay_ms += 10") as (model,),
+        pytest.raises(SpecError, match="BP521"),
+    ):
+        check(model)
+
+
+@pytest.mark.parametrize("field", ["", "marks: list[int] = field(default_factory=list)"])
+def test_a_record_may_refer_to_its_own_class(field):
+    text = (DATA / "linked_record.py").read_text(encoding="utf-8")
+    if field:
+        text = text.replace("@record", "from dataclasses import dataclass, field\n@dataclass")
+        text = text.replace("    before: Link | None", f"    before: Link | None\n    {field}")
+    with loaded(text) as (model,):
+        assert not is_translated(model)
         assert isinstance(check(model), Violated)
 
 
