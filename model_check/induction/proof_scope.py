@@ -20,18 +20,18 @@ from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.evaluate import SymbolicEnvironment
 from ..backends.fol.signature import EncodingOptions
-from ..frontend.read import find_cross_step_aliases, refinement_targets
+from ..frontend.read import refinement_targets
 from ..ir import nodes as n
 from ..ir.message_absence import find_tests_of_message_absence
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
+from .code_conditions import list_specs
 from .obligations.ghosts import is_alpha_equivalent_property
 from .obligations.proof_obligations import (
     ObligationKind,
     ProofObligation,
     VerificationConditions,
     generate_obligations,
-    model_without_sort_sizes,
 )
 from .solving.cache import JsonCache, hash_encoder_inputs
 from .solving.queries import Query, QueryEncoder, has_counts
@@ -206,10 +206,7 @@ def compute_proof_scope(conditions: VerificationConditions, *, cache: bool = Fal
     abstract = [refined[r.name] for r in conditions.refinements]
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
     restrictions += describe_overrides(proof.of)
-    for x in find_cross_step_aliases(model_without_sort_sizes(proof, proof.of), abstract):
-        restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
-    specs = (spec, conditions.original or spec, *(r.abstract for r in conditions.refinements))
-    for line in sorted({at.line for x in specs for at in x.float_operands}):
+    for line in sorted({at.line for x in list_specs(conditions) for at in x.float_operands}):
         restrictions += (f"the operands of `/` in line {line} stay within ±2**24",)
     return ProofScope(
         derived=tuple(dict.fromkeys(x for x, has_electorates in derived if not has_electorates)),

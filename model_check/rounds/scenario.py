@@ -14,6 +14,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution, parameter_names
 from ...spec.lang.leniency import as_in_host
 from ...spec.lang.model import Model
+from ...spec.lang.mutable_values import call_on_live_state
 from ...spec.lang.node import hosted_by, node_types
 from ...spec.lang.nodes.description import description_of, is_cluster
 from ...spec.lang.protocol import field_names, methods_of
@@ -24,6 +25,7 @@ from ..answers.node_steps import format_node_step, render_named
 from ..answers.result import Result
 from ..answers.value_formatting import sort_key
 from ..answers.verdict import Unknown
+from ..checking.plain_python import find_shared_object
 from ..explore.search import StopReason
 from .campaign import Campaign, is_translated
 from .instances import Growth, safety_names
@@ -63,6 +65,7 @@ class Scenario:
         self._model, self._starts = Growth(model).with_high_bounds(), start
         self._execution = Execution(self._model)
         self._universe = self._execution.universe
+        self._shares_objects = find_shared_object(model) is not None
         self.cluster: Any = object.__new__(model.protocol)
         """The instance of your cluster class, with its fields and properties."""
         self.ids: list[Any] = []
@@ -121,6 +124,8 @@ class Scenario:
     # -------------------------------------------------------------------------------------- steps
     def _call(self, method: Callable[..., Any], *arguments: Any) -> bool:
         call = partial(self._execution.call, method, self.cluster, *arguments)
+        if self._shares_objects:  # to store the state between steps would give each field a copy
+            call = partial(call_on_live_state, method, self.cluster, *arguments)
         with as_in_host():  # the nodes are live objects, so their dicts can break a tie
             return self._execution._run_if_enabled(call)
 

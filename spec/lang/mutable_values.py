@@ -24,6 +24,7 @@ from .stored_types import FrozenDict
 from .values import Bag, Map, Set
 
 __all__ = [
+    "call_on_live_state",
     "call_with_mutable_values",
     "current_host",
     "freeze_field",
@@ -52,9 +53,7 @@ def call_with_mutable_values(
 ) -> Any:
     """Call ``function``, which is ``method`` or a part of it, on a state and arguments in stored
     form. Afterwards the state is in stored form again, and so is a state that it returns."""
-    values = list(arguments.values())
-    if copiers := _copiers_of(signature_of(type(state), method) if arguments else method):
-        values = [copiers[k][0](x) if k in copiers else x for k, x in arguments.items()]
+    values = _thaw_arguments(method, state, arguments)
     states = [state, *(x for x in values if isinstance(x, Protocol) and x is not state)]
     for each in states:
         _convert_fields(each, 0)
@@ -68,6 +67,23 @@ def call_with_mutable_values(
     if isinstance(result, Protocol):
         _convert_fields(result, 1)
     return result
+
+
+def call_on_live_state(method: Callable[..., Any], state: Protocol, *arguments: Any) -> Any:
+    """Call a method with arguments in stored form, on a state that keeps its mutable objects."""
+    given = dict(zip(method.__code__.co_varnames[1:], arguments, strict=False))
+    token = current_host.set(state)
+    try:
+        return method(state, *_thaw_arguments(method, state, given))
+    finally:
+        current_host.reset(token)
+
+
+def _thaw_arguments(
+    method: Callable[..., Any], state: Protocol, arguments: Mapping[str, Any]
+) -> list[Any]:
+    copiers = _copiers_of(signature_of(type(state), method) if arguments else method)
+    return [copiers[k][0](x) if k in copiers else x for k, x in arguments.items()]
 
 
 def has_mutable_fields(protocol: type[Protocol]) -> bool:

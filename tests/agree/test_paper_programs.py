@@ -7,12 +7,11 @@ import pytest
 
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
-from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.proving.clause_proofs import prove_clause
 from ballotproof.spec.lang.leniency import is_error_of_translation
 from benchmarks.checking.census import FORGOTTEN, list_refusals
 
 from ..model_check.induction.argument.drafts import run_here
+from ..model_check.runs.contract.induction import is_inductive
 from .operand_programs import check_programs
 from .paper_programs import GRAMMAR, NODE, check_handler, generate, write_node
 from .two_engines import Disagreement
@@ -170,6 +169,4 @@ def test_the_order_of_a_variant_with_a_batch_is_proved():
     """The monitor's proof names quantifiers, and one reads a field that the loop has split off."""
     models = [x.model for x in find_models(str(DATA / "pig_paxos.py"))]
     proof = build_starting_proof(models[0].protocol, models, inherit=False).proof
-    result = prove_clause(proof, "order", ProverSettings(), cache=False)
-    assert result is not None
-    assert not result.unproved
+    assert is_inductive(proof, "order")

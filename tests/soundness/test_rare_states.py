@@ -43,11 +43,13 @@ def spike(claim: str, value: int = 0, last: int = 2345) -> str:
     ("1 / 1000 + self.n > self.n", 2**45),
     ("math.ceil(1 / 1000 + self.n) > self.n", 2**45),
 ])  # fmt: skip
-def test_a_proof_states_that_floats_are_not_rounded(run: Run, claim: str, value: int) -> None:
+def test_a_proof_is_open_if_a_number_of_the_state_may_be_rounded(
+    run: Run, claim: str, value: int
+) -> None:
     assert run(spike(claim, value, last=2), "check", "--engine", "python")[0] == 12
     code, said = run(spike(claim, value), "prove", "--jobs", "1")
-    assert code == 0
-    assert "every size if the operands of `/` in line 36 stay within ±2**24;" in said
+    assert code == 14
+    assert "open: `/` in line 36 may round a large number of the state;" in said
 
 
 def test_a_proof_that_divides_only_a_size_has_no_such_condition(run: Run) -> None:

@@ -117,8 +117,6 @@ class SymbolicEvaluator:
     may_skip_termination: bool = False
     """Whether a loop of a node that has no formula may be replaced by an invariant. That allows
     more steps than Python takes, and does not show that the loop ends."""
-    may_guess_invariants: bool = True
-    """False where obligations are assumed, since their proof may have had other invariants."""
     forgotten_loops: list[n.Loop] = field(default_factory=list)
     """Those of them that have got the invariant True."""
     formless_loops: set[Span] = field(default_factory=set)

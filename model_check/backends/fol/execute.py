@@ -342,8 +342,6 @@ class _SymbolicExecutor:
     def execute_by_guess(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Give a loop that has no form the invariant of a binary search, or else none."""
         before, claims = guess_search_invariants(s, run.env.names)
-        if not self.ev.may_guess_invariants:
-            before, claims = (), []
         for x in before:
             run = self.execute_statement(x, run, path)
         if not claims:

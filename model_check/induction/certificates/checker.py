@@ -42,6 +42,7 @@ a premise under ``steps``, over both states and its parameters; it then needs a 
 ``inherits`` has the ``proof`` of a refined protocol, the SHA-256 of its ``system``, which must be
 verified before, and ``invariants`` that are the same in both. They have no obligations here. Then
 no obligation assumes an invariant after its step, nor for the initial premise of a refinement.
+With ``monitors``, there is no refinement: the system is that protocol with further, passive fields.
 
 The PROOF OBLIGATIONS are built here, from the system alone. Each may assume the axioms, and:
 
@@ -465,7 +466,9 @@ class System:
         require("" not in data.get("actions", ()), "an action has no name")
         require(goals and goals <= set(properties), "a goal is not stated")
         self.inherited: list[str] = data["inherits"]["invariants"] if "inherits" in data else []
-        require(self.refinement or not self.inherited, "invariants are inherited by no refinement")
+        self.is_monitor = bool(self.inherited) and data["inherits"].get("monitors") is True
+        is_linked = self.refinement or self.is_monitor
+        require(is_linked or not self.inherited, "invariants are inherited by no refinement")
 
     def closed_formula(self, number: int) -> int:
         term = self.known[number]
@@ -793,15 +796,22 @@ def load_system(directory: Path, entry: dict[str, str]) -> System:
     return system
 
 
+def is_same_invariant(name: str, *systems: System) -> bool:
+    both = [s for s in systems if name in s.invariants]
+    texts = [Printer(s.terms).format(s.closed_formula(s.invariants[name])) for s in both]
+    return len(both) == 2 and texts[0] == texts[1]
+
+
 def check_inheritance(system: System, verified: dict[str, System]) -> str:
     """Verify that the inherited invariants are those of a proof that is verified already."""
     name, sha256 = system.data["inherits"]["proof"], system.data["inherits"]["system"]
     require(sha256 in verified, f"it inherits from {name}, which is not verified before it")
     for x in system.inherited:
-        both = [s for s in (system, verified[sha256]) if x in s.invariants]
-        texts = [Printer(s.terms).format(s.closed_formula(s.invariants[x])) for s in both]
-        require(len(both) == 2 and texts[0] == texts[1], f"{x} is not that invariant of {name}")
-    return f"inherited from {name}, trusted to be what is refined: {', '.join(system.inherited)}"
+        require(
+            is_same_invariant(x, system, verified[sha256]), f"{x} is not that invariant of {name}"
+        )
+    verb = "monitored" if system.is_monitor else "refined"
+    return f"inherited from {name}, trusted to be what is {verb}: {', '.join(system.inherited)}"
 
 
 def check_entry(

@@ -53,11 +53,10 @@ class CertificateDirectory:
         """Identify a certified proof by its name and the SHA-256 of its system."""
         return {"proof": name, "system": self._entries[name]["system"]}
 
-    def write_part(self, name: str, part: str, certificate: Certificate) -> None:
-        """Add a further proof to the one of this name, before that one is written."""
-        own = certificate.system["proof"]
+    def announce_part(self, name: str, part: str, own: str) -> None:
+        """List the further proof ``own`` as unfinished, before the one of this name is written."""
         self._stems[own] = f"{self._stems[name]}.{part}"
-        self.write_and_check_certificate(own, certificate)
+        self._entries[own] = {"proof": own, "failure": "the run did not finish"}
 
     def write_and_check_certificate(self, name: str, certificate: Certificate) -> None:
         """Write the files of a proof and, if no obligation is missing, run the checker on them.

@@ -59,7 +59,7 @@ def produce_certificate(
     settings: ProverSettings,
     report: Callable[[int, int, str], None] | None = None,
     *,
-    parent: Mapping[str, str] | None = None,
+    parent: Mapping[str, object] | None = None,
 ) -> Certificate:
     """Produce the certificate of a proof from the results of all its obligations. ``parent``
     identifies the proof that it inherits invariants from."""

@@ -233,8 +233,6 @@ class CertificateTransitionSystem:
     def _encode_definedness_condition(self, cell: ProofObligation) -> int:
         """Return the term that says that evaluating an action or an invariant raises no error."""
         lowering = self.lowering
-        if self.conditions.excludes_errors and cell.action is not None:
-            return self._translate_and_number_formula(t.TRUE)  # the guard has that condition
         laws = set(lowering.assumptions)
         return self._translate_and_number_formula(
             t.conjunction(

@@ -170,7 +170,7 @@ class VerificationConditions:
     inductions: Mapping[str, n.Property] = field(default_factory=dict)
     """The lemmas that are proved by :mod:`.induction_rule`, in the form that it needs."""
     excludes_errors: bool = False
-    """Whether a step that raises an error counts as disabled, since another proof rules it out."""
+    """Whether a step that raises an error counts as disabled. Its definedness is still proved."""
 
     def add_rule_premises_to_goals(
         self, added: Sequence[RankingRulePremise | RefinementPremise]

@@ -147,7 +147,6 @@ class QueryEncoder:
             else SymbolicEvaluator(spec, self.signature)
         )
         self.evaluator.may_skip_termination = not conditions.proof.rankings
-        self.evaluator.may_guess_invariants = not conditions.excludes_errors
         self.thresholds = self.evaluator.counts.thresholds
         self.before: Fields = self.evaluator.unconstrained_symbolic_state()
         self.definitions: NamedFormulas | None = None
@@ -165,6 +164,8 @@ class QueryEncoder:
         """The execution whose symbols each definedness obligation has, by that one's name."""
         self._hypotheses: dict[str, Term] = {}
         self._cases: dict[int, tuple[n.Action, list[SymbolicActionResult]]] = {}
+        self._assumed: dict[int, tuple[list[SymbolicActionResult], list[Term]]] = {}
+        """With ``excludes_errors``: the cases of each action, and what their guards assume."""
         self._refusals: dict[int, tuple[n.Action, Unsupported]] = {}
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
@@ -233,7 +234,8 @@ class QueryEncoder:
                 raise self._refusals[id(action)][1]
             try:
                 if self.conditions.excludes_errors:
-                    found = _require_definedness(*self._collect_definedness_conditions(execute))
+                    self._assumed[id(action)] = self._collect_definedness_conditions(execute)
+                    found = _require_definedness(*self._assumed[id(action)])
                 else:
                     found = execute()
             except Unsupported as refusal:
@@ -349,9 +351,13 @@ class QueryEncoder:
         facts = list(self.assumptions)
         if cell.action is not None:
             action = cell.action
-            found, obligations = self._collect_definedness_conditions(
-                lambda: execute_symbolically(self.evaluator, self.seal(action), self.before)
-            )
+            if self.conditions.excludes_errors:  # prove the very formulas that are assumed
+                self.action_cases(action)
+                found, obligations = self._assumed[id(action)]
+            else:
+                found, obligations = self._collect_definedness_conditions(
+                    lambda: execute_symbolically(self.evaluator, self.seal(action), self.before)
+                )
             facts += [f for case in found for f in case.facts]
             self.cases_of_definedness[cell.name] = found
         else:

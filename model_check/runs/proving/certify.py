@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -19,7 +20,7 @@ from ...induction.proof_scope import ProofScope, compute_proof_scope
 from ...induction.solving.prover import ProverSettings
 from ...induction.validation.instances import validate_proof
 from ...support.shell import quote_word
-from .clause_proofs import prove_clause
+from .clause_proofs import find_clause_proofs
 from .prove import ProofResult, Report
 
 if TYPE_CHECKING:
@@ -102,21 +103,19 @@ class Certifier:
                 )
                 return
             parent = self.directory.proof_name_and_hash(earlier)
-        clauses = {
-            x: made
-            for x in p.proved_clauses
-            if (made := _certify_clause(name, p, x, settings, report)) is not None
-        }
-        self._uncertified[name] = [x for x in p.proved_clauses if x not in clauses]
-        left_out = dict.fromkeys(self._uncertified[name], "contract") | p.scope.left_out
         try:
-            made = _produce(name, p, replace(p.scope, left_out=left_out), settings, report, parent)
+            made = _produce(name, p, p.scope, settings, report, parent)
         except Unsupported as error:
             self.record_certification_failure(name, str(error))
             return
-        for clause, certificate in clauses.items():
-            self.directory.write_part(name, clause, certificate)
-        self.directory.write_and_check_certificate(name, made)
+        clauses = {
+            x: part
+            for x in (() if made.missing else p.proved_clauses)
+            if (part := _certify_clause(name, p, x, made, settings, report)) is not None
+        }
+        self._uncertified[name] = [x for x in p.proved_clauses if x not in clauses]
+        left_out = dict.fromkeys(self._uncertified[name], "contract") | p.scope.left_out
+        self._write(name, _with_theorem(made, p, replace(p.scope, left_out=left_out)), clauses)
         parts = (made, *clauses.values())
         lacking = f"no refutation was found for {pluralise(len(made.missing), 'proof obligation')}"
         self.answers[name] = CertificateJson(
@@ -128,6 +127,19 @@ class Certifier:
             clauses=tuple(clauses),
             reason=lacking if made.missing else "",
         )
+
+    def _write(self, name: str, made: Certificate, clauses: dict[str, Certificate]) -> None:
+        """Write a certificate, and then those of its clauses, which name it by its hash."""
+        for clause, part in clauses.items():
+            self.directory.announce_part(name, clause, part.system["proof"])
+        self.directory.write_and_check_certificate(name, made)
+        for part in clauses.values():
+            system = dict(part.system)
+            if "inherits" in system:
+                system["inherits"] = system["inherits"] | self.directory.proof_name_and_hash(name)
+            self.directory.write_and_check_certificate(
+                system["proof"], replace(part, system=system)
+            )
 
     def record_certification_failure(self, name: str, reason: str) -> None:
         self.directory.record_failure(name, reason)
@@ -160,7 +172,7 @@ def _produce(
     scope: ProofScope,
     settings: ProverSettings,
     report: Report,
-    parent: dict[str, str] | None = None,
+    parent: Mapping[str, object] | None = None,
 ) -> Certificate:
     from ...induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
 
@@ -172,18 +184,32 @@ def _produce(
     return made
 
 
+def _with_theorem(made: Certificate, p: ProofResult, scope: ProofScope) -> Certificate:
+    from ...induction.certificates.theorem import describe_theorem  # noqa: PLC0415  # slow to load
+
+    return replace(made, system={**made.system, "theorem": describe_theorem(p.conditions, scope)})
+
+
 def _certify_clause(
-    name: str, finished: ProofResult, clause: str, settings: ProverSettings, report: Report
+    name: str,
+    finished: ProofResult,
+    clause: str,
+    main: Certificate,
+    settings: ProverSettings,
+    report: Report,
 ) -> Certificate | None:
-    """Return the complete certificate of order or validity, or None."""
-    proof, cache = finished.conditions.proof, finished.uses_cache
-    if (p := prove_clause(proof, clause, settings, cache=cache, whole=True)) is None:
-        return None
-    scope = compute_proof_scope(p.conditions, cache=cache)
-    restrictions = (*scope.restrictions, f"no step raises an error, as {name} shows")
-    scope = replace(scope, restrictions=restrictions, left_out={})
-    try:
-        made = _produce(f"{name}: {clause}", p, scope, settings, report)
-    except Unsupported:
-        return None
-    return None if made.missing else made
+    """Return the complete certificate of order or validity, or None. The lemmas that it inherits
+    must be formulas of the ``main`` certificate."""
+    from ...induction.certificates.checker import System, is_same_invariant  # noqa: PLC0415  # slow
+
+    for p in find_clause_proofs(finished, clause, settings, whole=True):
+        scope = replace(compute_proof_scope(p.conditions, cache=p.uses_cache), left_out={})
+        parent = {"monitors": True} if p.conditions.inherited else None
+        with suppress(Unsupported):
+            made = _produce(f"{name}: {clause}", p, scope, settings, report, parent)
+            both = [System(dict(x.system)) for x in (made, main) if parent]
+            if not made.missing and all(
+                is_same_invariant(x, *both) for x in p.conditions.inherited
+            ):
+                return made
+    return None

@@ -1,14 +1,17 @@
 """Prove the clauses order and validity for every size, beside a finished proof of a cluster.
 
 For order, a node's own count of applied entries equals the monitor's. For validity, each command in
-the state was submitted. Neither needs the protocol's lemmas, so each is a small proof of its own,
-and a written proof need not know of it. Both assume that no step raises an error. The finished
-proof has shown that, and a monitor has no operation that can fail.
+the state was submitted. Each is a small proof of its own, and a written proof need not know of it.
+
+Its induction assumes the definedness conditions of each step. Those of the finished proof would not
+do, since a monitor may give a loop another form, with other conditions. So the proof of a clause
+proves its own. For that it inherits the lemmas with which the finished proof has done the same: a
+monitor changes no step, so they still hold.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -22,85 +25,157 @@ from ....spec.lang.contract.monitoring import (
     with_validity_lemmas,
 )
 from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.loop_invariants import loop_invariants_of
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import methods_of
+from ....spec.lang.source import place_class_at
+from ...induction.argument.prover import ArgumentProver
 from ...induction.bounded.finite_instance import adapt_model_to_proof
-from ...induction.obligations.proof_obligations import ObligationKind, generate_obligations
+from ...induction.obligations.proof_obligations import (
+    ObligationKind,
+    VerificationConditions,
+    generate_obligations,
+)
 from ...induction.solving.cache import ProofCache
 from ...induction.solving.prover import ProofStatus, Prover, ProverSettings
+from ...induction.solving.strategies import default_encoding
 from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import RecordSort
 from .prove import ProofResult, cross_check_encodings_with_python
 
-__all__ = ["prove_clause"]
+__all__ = ["find_clause_proofs", "prove_clause", "state_clause"]
 
 Classes = dict[str, RecordSort | None]
 """The class of the record in each local, or None if it is not known."""
 
+Uses = Mapping[str, tuple[str, ...]]
+"""The lemmas from which a finished proof has shown the definedness of each action, by its name."""
 
-def prove_clause(
-    finished: Proof, clause: str, settings: ProverSettings, *, cache: bool, whole: bool = False
-) -> ProofResult | None:
-    """Return the proof of order or validity, or None if none is found. Only a ``whole`` result has
-    witnesses if all of it comes from the cache.
+Monitor = Callable[[type[Any]], type[Any]]
+"""Adds the monitor and the lemmas of a clause to a cluster, and removes its invariants."""
+
+
+def prove_clause(finished: ProofResult, clause: str, settings: ProverSettings) -> bool:
+    """Return whether order or validity is proved. **Errors** as :func:`find_clause_proofs`."""
+    return any(find_clause_proofs(finished, clause, settings))
+
+
+def find_clause_proofs(
+    finished: ProofResult, clause: str, settings: ProverSettings, *, whole: bool = False
+) -> Iterator[ProofResult]:
+    """Yield proofs of order or validity. Only a ``whole`` result has witnesses if all of it comes
+    from the cache.
 
     **Errors** InternalError if a formula differs from Python.
     """
-    for make_cluster in _list_attempts(finished.of, clause):
-        with suppress(SpecError, Unsupported):  # the clause is then reported as not proved
-            proof = _state_proof(finished, clause, make_cluster())
-            if result := _prove_by_induction(proof, settings, cache=cache, whole=whole):
-                return result
-    return None
+    uses = {
+        x.action_name: finished.results[x.name].lemmas
+        for x in finished.conditions.obligations
+        if x.part is ObligationKind.DEFINED and x.action is not None
+    }
+    main = finished.conditions.proof
+    for conditions in state_clause(main, clause, uses):
+        for styled, is_last in _list_styles(conditions, main):
+            own = replace(settings, thorough=is_last, smtlib=None)
+            with suppress(SpecError, Unsupported):  # the clause is then reported as not proved
+                if result := _prove(styled, own, cache=finished.uses_cache, whole=whole):
+                    yield result
 
 
-def _list_attempts(cluster: type[Any], clause: str) -> list[Callable[[], type[Any]]]:
+def _list_styles(
+    conditions: VerificationConditions, finished: Proof
+) -> list[tuple[VerificationConditions, bool]]:
+    """The default encoding suits the lemmas of a monitor, and that of the finished proof suits the
+    inherited ones. Return the obligations in both, each with whether it is the last."""
+    triggers = "automatic" if finished.is_argument else finished.triggers
+    alike = replace(conditions.proof, triggers=triggers, order=finished.order)
+    styles = [conditions, replace(conditions, proof=alike)]
+    if not conditions.inherited or len({*map(default_encoding, styles)}) == 1:
+        return [(conditions, True)]
+    return [(styles[0], False), (styles[1], True)]
+
+
+def state_clause(finished: Proof, clause: str, uses: Uses) -> Iterator[VerificationConditions]:
+    """Yield sets of obligations, each of which implies the clause. A loop invariant says nothing of
+    a monitor, so those of the finished proof are tried only second."""
+    for keeps_loops in dict.fromkeys((False, bool(loop_invariants_of(finished.protocol)))):
+        for monitor in _list_monitors(finished.of, clause):
+            with suppress(SpecError, Unsupported):
+                yield _state_obligations(finished, clause, monitor, uses, keeps_loops=keeps_loops)
+
+
+def _list_monitors(cluster: type[Any], clause: str) -> list[Monitor]:
     binding = bind_contract(roles := roles_of(cluster))
     if binding is None or why_not_monitored(cluster, clause):
         return []
     if clause == "validity":
-        return [partial(with_validity_lemmas, cluster)]
+        return [with_validity_lemmas]
     if any(x is not binding.declaration.role and node_types(x).output is not None for x in roles):
         return []  # another role may apply entries too, and has no monitor
-    return [partial(with_order_lemmas, cluster, x) for x in guess_applied_counts(binding)]
+    return [partial(with_order_lemmas, field=x) for x in guess_applied_counts(binding)]
 
 
-def _state_proof(finished: Proof, name: str, cluster: type[Any]) -> Proof:
+def _state_obligations(
+    finished: Proof, name: str, monitor: Monitor, uses: Uses, *, keeps_loops: bool
+) -> VerificationConditions:
+    inherited = tuple(dict.fromkeys(x for lemmas in uses.values() for x in lemmas))
+    cluster = monitor(finished.of)
     goals = [x for x in methods_of(cluster, "invariant") if x != "linearizable"]
+    if inherited or keeps_loops:  # the goals stay silent about the ghost fields that this adds
+        extended = monitor(finished.protocol)
+        cluster = _restore_lemmas(extended, finished.protocol, keeps_loops=keeps_loops)
     proof = Proof(
         name=name,
         protocol=cluster,
         of=cluster,
         goals=goals,
-        lemmas={x: tuple(y for y in goals if y != x) for x in goals},
-        candidates=[x for x in methods_of(cluster, "invariant") if x not in goals],
+        candidates=[x for x in methods_of(cluster, "invariant") if x not in (*goals, *inherited)],
         network=finished.network,
         quorums_intersect=finished.quorums_intersect,
     )
-    return replace(proof, instances=[adapt_model_to_proof(proof, x) for x in finished.instances])
-
-
-def _prove_by_induction(
-    proof: Proof, settings: ProverSettings, *, cache: bool, whole: bool
-) -> ProofResult | None:
-    conditions = generate_obligations(proof)
+    proof = replace(proof, instances=[adapt_model_to_proof(proof, x) for x in finished.instances])
+    conditions = replace(generate_obligations(proof), inherited=inherited, inductions={})
+    hints = {x: tuple(y for y in goals if y != x) for x in goals}
+    hints |= {f"{action}/{conditions.definedness_label}": x for action, x in uses.items()}
     actions = tuple(
         replace(x, body=_decide_class_tests(x.body, {})) for x in conditions.spec.actions
     )
     spec = replace(conditions.spec, actions=actions)
-    conditions = replace(conditions, spec=spec, excludes_errors=True)
-    store = ProofCache(proof, enabled=cache)
-    prover = Prover(conditions, replace(settings, thorough=False, smtlib=None), store.read())
+    return replace(conditions, proof=replace(proof, lemmas=hints), spec=spec, excludes_errors=True)
+
+
+def _restore_lemmas(monitored: type[Any], base: type[Any], *, keeps_loops: bool) -> type[Any]:
+    """Give a monitored cluster all invariants of its base again, since one may call another."""
+    own = methods_of(monitored, "invariant")
+    members: dict[str, Any] = {
+        k: x for k, x in methods_of(base, "invariant").items() if k not in own
+    }
+    members |= {x.__name__: None for x in loop_invariants_of(base) if not keeps_loops}
+    made = type(monitored.__name__, (monitored,), {**members, "__module__": monitored.__module__})
+    place_class_at(made, monitored)
+    return made
+
+
+def _prove(
+    conditions: VerificationConditions, settings: ProverSettings, *, cache: bool, whole: bool
+) -> ProofResult | None:
+    store = ProofCache(conditions.proof, enabled=cache)
+    prover = (
+        ArgumentProver(conditions, settings, store.read(), uses_cache=cache)
+        if conditions.is_argument
+        else Prover(conditions, replace(settings, thorough=False), store.read())
+    )
     results = {}
-    for obligation in conditions.obligations:
-        if obligation.part is not ObligationKind.DEFINED:
-            results[obligation.name] = prover.prove_obligation(obligation)
-            if not results[obligation.name].status.holds:
-                return None
+    for x in sorted(conditions.obligations, key=lambda x: x.part is ObligationKind.DEFINED):
+        if x.part is ObligationKind.DEFINED:  # these come last, and may take the full effort
+            prover.settings = settings
+        results[x.name] = prover.trivial_or_cached_result(x) or prover.prove_obligation(x)
+        if not results[x.name].status.holds:
+            return None
     witnesses = NonVacuityEvidence()
     # The cache has only what was validated.
     if whole or any(x.status is ProofStatus.PROVED for x in results.values()):

@@ -310,7 +310,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     prove = f"ballotproof prove {quote_word(target)}"
     asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
     premises = [p.conditions.premises.get(r.name.partition("/")[2]) for r in asked]
-    if p.run is not None:
+    if p.run is not None or p.code_conditions:
         yield "  next: correct the code, and run this again"
     elif answer.code is ExitCode.INTERRUPTED and (
         answer.inference is None or (answer.inference.log and not answer.inference.is_exhausted)

@@ -47,6 +47,8 @@ def format_proof_report(
     title = f"{one.identity} of {name_protocol(one.proof.of)}"
     yield f"{title}: {verdict}; {format_duration(p.seconds)}"
     yield from (f"  {x}" for x in _describe_left_out(p))
+    for x in p.code_conditions:
+        yield f"  {x.place}: the formulas may differ from Python here; {x.advice}"
     if p.scope is not None and p.proved_clauses:
         yield f"  also proved, of the contract: {', '.join(p.proved_clauses)}"
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
@@ -112,6 +114,8 @@ def _describe_verdict(p: ProofResult, paint: Colouriser) -> str:
             what = paint("open", f"vacuous: no run meets the premise of {lost}")
         case ExitCode.VACUOUS:
             what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
+        case _ if p.code_conditions:
+            what = paint("open", f"open: {p.code_conditions[0].problem}")
         case _ if p.partial and not p.results:
             what = paint("open", "open: no inductive invariant was found")
         case _ if p.properties_dropped_by_tla_import and not (p.unproved or p.partial):

@@ -25,6 +25,7 @@ from ...backends.fol.terms import Term
 from ...induction.argument.false_lemmas import find_breaking_run
 from ...induction.argument.prover import ArgumentProver, find_edited_lemmas
 from ...induction.bounded.cores import OnDemand
+from ...induction.code_conditions import CodeCondition
 from ...induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
 from ...induction.obligations.inherited_invariants import mark_inherited_invariants
 from ...induction.obligations.proof_obligations import (
@@ -98,6 +99,8 @@ class ProofResult:
     """Those of order and validity, in a contract of consensus, that are proved beside the goals."""
     edited: tuple[str, ...] = ()
     """The lemmas of a written argument that are new or have changed since the last run."""
+    code_conditions: tuple[CodeCondition, ...] = ()
+    """What the proof would have to assume about the code. With any, it is open."""
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -168,7 +171,7 @@ class ProofResult:
             return ExitCode.SAFETY
         if self.witnesses.false:
             return ExitCode.ASSUMPTION
-        if self.unproved or self.partial:
+        if self.unproved or self.partial or self.code_conditions:
             return ExitCode.INCONCLUSIVE
         if not self.witnesses.is_vacuity_ruled_out or not self.conditions.goals:
             return ExitCode.VACUOUS

@@ -34,9 +34,7 @@ def run(subject: Proving, turn: Turn) -> Outcome:
     plan = plan_clauses(model_without_sort_sizes(proof, proof.of))
     proved = plan.evident
     with subject.run.progress.during("proving the contract"), turn.deadline.enforce(GRACE_S):
-        if "order" in plan.monitored and prove_clause(
-            proof, "order", subject.run.settings, cache=options.cache
-        ):
+        if "order" in plan.monitored and prove_clause(answer.result, "order", subject.run.settings):
             proved = ("order", *proved)
         result = replace(answer.result, proved_clauses=proved)
         subject.answer = replace(answer, result=result)

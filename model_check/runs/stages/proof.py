@@ -5,17 +5,27 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...answers.verdict import ExitCode
+from ...induction.code_conditions import list_code_conditions
 from ..plans.stage import NotApplicable, Open, Outcome, Passed, Turn, conclude
-from ..proving.proofs import Proving, has_core_search
+from ..proving.proofs import ProofAnswer, Proving, has_core_search
 from ..vacuity import LostProperty, warn_of_unchecked_parts, warn_of_vacuous_proof
 
 NO_ANSWER = NotApplicable("the attempt has no answer")
 
 
 def run(subject: Proving, _: Turn) -> Outcome:
-    subject.answer = answer = subject.attempt()
+    subject.answer = answer = _reopen_if_conditional(subject.attempt())
     subject.run.keep_draft(answer)
     return conclude(answer.code, answer, "the proof is open")
+
+
+def _reopen_if_conditional(answer: ProofAnswer) -> ProofAnswer:
+    """A finished proof is open if it relies on a condition on the code."""
+    is_closed = answer.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
+    if not is_closed or not (found := (*list_code_conditions(answer.result.conditions),)):
+        return answer
+    result = replace(answer.result, code_conditions=found)
+    return replace(answer, result=result, code=result.code, inference=None)
 
 
 def look_for_vacuity(subject: Proving, turn: Turn) -> Outcome:

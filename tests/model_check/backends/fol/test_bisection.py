@@ -5,11 +5,12 @@ from dataclasses import replace
 
 import pytest
 
+from ballotproof.model_check.backends.fol.assertions import Problem, describe_problem
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.model_check.backends.fol.terms import conjuncts
 from ballotproof.model_check.discovery.written_arguments import build_proof_of_lemmas
 from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.solving.forgotten_loops import list_forgotten_loops
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.spec.lang.errors import Unsupported
@@ -126,11 +127,13 @@ def test_a_proof_of_liveness_takes_no_loop_that_may_not_end():
 
 
 @pytest.mark.critical
-def test_a_proof_that_assumes_its_obligations_guesses_no_invariant():
+def test_a_proof_that_assumes_its_conditions_has_them_as_obligations():
     with loaded(edit(("protocol=C", "protocol=Argument"))) as (model,), caching_reflection():
         conditions = generate_obligations(build_proof_of_lemmas(model.protocol, [model]))
-        encoders = (
-            QueryEncoder(replace(conditions, excludes_errors=x), EncodingOptions())
-            for x in (False, True)
+        encoder = QueryEncoder(replace(conditions, excludes_errors=True), EncodingOptions())
+        (obligation,) = conditions.select_obligations(["request/defined"])
+        (query,), cases = encoder.queries(obligation), encoder.action_cases(obligation.action)
+        assert {*conjuncts(query.goal)} <= {x for case in cases for x in conjuncts(case.guard)}
+        assert Problem.NO_SEARCH.value in map(
+            describe_problem, encoder.partial_expressions.values()
         )
-        assert [len(list_forgotten_loops(x)) for x in encoders] == [1, 2]

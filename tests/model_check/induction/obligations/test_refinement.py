@@ -17,6 +17,7 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.diagnostics.unused_code_warnings import (
     warn_of_cross_step_aliases,
 )
+from ballotproof.model_check.induction.code_conditions import list_code_conditions
 from ballotproof.model_check.induction.obligations import refinement
 from ballotproof.model_check.induction.obligations.enabledness import TRUE
 from ballotproof.model_check.induction.solving.prover import ProverSettings
@@ -317,12 +318,11 @@ class Copies(Protocol):
 def test_the_verdict_names_what_the_abstract_protocol_rests_on() -> None:
     instance = Model(name="two", protocol=Copies, constants={"size": 2}, deadlock=False)
     proof = Proof(name="any", protocol=Copies, of=Copies, instances=[instance])
-    scope = prove(replace(proof, refinements=["lists"]), QUICK, cache=False).scope
+    result = prove(replace(proof, refinements=["lists"]), QUICK, cache=False)
+    scope = result.scope
     line = Lists.link.__code__.co_firstlineno + 2
-    assert scope.restrictions == (
-        "nobody else writes",
-        f"the list[int] that line {line} stores is copied, not shared",
-    )
+    assert scope.restrictions == ("nobody else writes",)
+    assert [x.place.line for x in list_code_conditions(result.conditions)] == [line]
     assert scope.left_out == {"Lists.large": "assumption"}
     assert [x.place.line for x in warn_of_cross_step_aliases(instance)] == [line]
 

@@ -14,9 +14,7 @@ from ballotproof.model_check.checking.clause_plan import (
     plan_clauses,
 )
 from ballotproof.model_check.discovery.discover import own_or_inherited_models
-from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.rounds.campaign import search_by_rounds
-from ballotproof.model_check.runs.proving.clause_proofs import prove_clause
 from ballotproof.spec.lang.contract.binding import find_declaration
 from ballotproof.spec.lang.nodes.variants import cluster_for
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal
@@ -33,6 +31,7 @@ from ballotproof.spec.nodes import (
 )
 
 from . import variants as v
+from .induction import is_inductive
 
 ORDER = ("order",)
 
@@ -43,7 +42,7 @@ def model_of(node, number=0):
 
 def is_proved(model, clause):
     proof = Proof(name="any", protocol=model.protocol, of=model.protocol, instances=[model])
-    return prove_clause(proof, clause, ProverSettings(), cache=False) is not None
+    return is_inductive(proof, clause)
 
 
 def is_order_proved(model):
