@@ -90,6 +90,8 @@ class AnnotationTranslator:
     failed_methods: dict[Any, None] = field(default_factory=dict)  # those with an error
     loop_invariants: dict[Any, LoopOfMethod] = field(default_factory=dict)  # only in a proof
     fixes_order: bool = False  # see `read_in_fixed_order`
+    loops_in_any_order: frozenset[Span] = frozenset()  # see `read_for_proof`
+    loops_refused_for_order: set[Span] = field(default_factory=set)
     is_partial: bool = False  # see `read_without_refused_statements`
     extensions: Extensions | None = None  # None outside node code, where no record extends another
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read

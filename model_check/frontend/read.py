@@ -19,7 +19,7 @@ from typing import Any, TypeVar
 
 from ...spec.lang.cluster import check_requests
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import ErrorCollector, SpecError
+from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.loaded_code import require_loaded_code
 from ...spec.lang.loop_invariants import loop_invariants_of
 from ...spec.lang.model import Model, is_class
@@ -34,6 +34,7 @@ from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.source import class_span, method_ast, span_of, text_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.any_order import has_any_order
 from .analysis.cross_step_aliases import CrossStepAlias
 from .analysis.field_flow import check_reads_of_wrong_collection_kind, definitely_assigned_fields
 from .analysis.shared_mutation import check_shared_mutation
@@ -58,6 +59,7 @@ __all__ = [
     "find_cross_step_aliases",
     "list_strings",
     "read",
+    "read_for_proof",
     "read_in_fixed_order",
     "read_with_loop_invariants",
     "read_without_refused_statements",
@@ -66,6 +68,8 @@ __all__ = [
 ]
 
 T = TypeVar("T")
+
+IN_A_VALUE = "this method has a value, and calls one that relies on the order"
 
 RECURSION_LIMIT = 3_000
 """A recursion limit that suffices for the 200 nested brackets that Python's parser allows."""
@@ -105,16 +109,30 @@ def read_in_fixed_order(model: Model) -> n.Spec:
     return erase_python_sorts(_translate_with_inference(model.protocol, model, fixes_order=True)[0])
 
 
+def read_for_proof(model: Model) -> n.Spec:
+    """Translate as :func:`read` does, but accept a node's loops whose result depends on the order
+    of a set or dict, and mark them (:mod:`..ir.any_order`). **Errors** SpecError."""
+    try:
+        return read(model.protocol, model)
+    except SpecError as errors:
+        if not is_cluster(model.protocol) or _ORDER_CODES.isdisjoint(x.code for x in errors.each):
+            raise
+    return _translate_in_run(model.protocol, model, any_order=True)[0]
+
+
 def read_with_loop_invariants(model: Model) -> n.Spec:
-    """Translate a protocol that :func:`read` accepts, with the arguments of each of its loop
-    invariants ahead of the loop. **Errors** SpecError."""
-    return erase_python_sorts(_translate_with_inference(model.protocol, model, is_proof=True)[0])
+    """Translate a protocol that :func:`read_for_proof` accepts, with the arguments of each of its
+    loop invariants ahead of the loop. **Errors** SpecError."""
+    spec, _ = _translate_with_inference(model.protocol, model, is_proof=True, any_order=True)
+    return erase_python_sorts(spec)
 
 
 def read_without_refused_statements(model: Model) -> n.Spec:
     """Translate what is left of a protocol without the statements that :func:`read` refuses. That
     serves only to find further refusals. **Errors** SpecError for an error outside a statement."""
-    spec, _ = _translate_with_inference(model.protocol, model, is_proof=True, is_partial=True)
+    spec, _ = _translate_with_inference(
+        model.protocol, model, is_proof=True, is_partial=True, any_order=True
+    )
     return erase_python_sorts(spec)
 
 
@@ -138,7 +156,7 @@ def translate_single_helper(
 ) -> tuple[n.Function, ...]:
     """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
     helpers that it calls. **Errors** SpecError."""
-    annotations = copy(_translate_in_run(protocol, model)[1].annotations)
+    annotations = copy(_context_of(model, protocol).annotations)
     annotations.new_strings = set()  # the run's own translation must not see those of the helper
     d = ProtocolContext(protocol, model, annotations)
     read_constants(d)
@@ -155,7 +173,7 @@ def translate_single_helper(
 
 def list_strings(model: Model) -> tuple[str, ...]:
     """Return the members of the enumeration that stands for a protocol's strings."""
-    return _translate_in_run(model.protocol, model)[1].annotations.string_sort().members
+    return _context_of(model, model.protocol).annotations.string_sort().members
 
 
 def refinement_targets(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
@@ -173,10 +191,13 @@ def find_cross_step_aliases(
     for m in (model, *(replace(model, protocol=x, restarts=0) for x in abstract)):
         with suppress(SpecError):
             if has_mutable_fields(m.protocol):
-                found += _translate_in_run(m.protocol, m)[1].sharing.cross_step_aliases()
+                found += _context_of(m, m.protocol).sharing.cross_step_aliases()
     return list(dict.fromkeys(found))
 
 
+_ORDER_CODES = {
+    x.code for x in (Diagnostic.LOOP_ORDER, Diagnostic.LOOP_JUMP, Diagnostic.RETURN_IN_LOOP)
+}
 _SHIPPED = ("ballotproof.spec.", "ballotproof.proofs.")
 _read: dict[tuple[type[Protocol], str], tuple[list[object], n.Spec]] = {}
 
@@ -199,12 +220,22 @@ def _translations_of(_: type[Protocol]) -> dict[str, tuple[n.Spec, ProtocolConte
     return {}
 
 
-def _translate_in_run(protocol: type[Protocol], model: Model) -> tuple[n.Spec, ProtocolContext]:
+def _context_of(model: Model, protocol: type[Protocol]) -> ProtocolContext:
+    """Return what a translation has learnt, of a protocol that a search or a proof can read."""
+    known, key = _translations_of(protocol), repr((model.network, model.restarts, False))
+    return (known.get(key) or _translate_in_run(protocol, model, any_order=True))[1]
+
+
+def _translate_in_run(
+    protocol: type[Protocol], model: Model, *, any_order: bool = False
+) -> tuple[n.Spec, ProtocolContext]:
     """The search and several warnings all need the translation."""
-    known, key = _translations_of(protocol), repr((model.network, model.restarts))
+    known, key = _translations_of(protocol), repr((model.network, model.restarts, any_order))
     if key not in known:
-        spec, d = _translate_with_inference(protocol, model)
+        spec, d = _translate_with_inference(protocol, model, any_order=any_order)
         known[key] = erase_python_sorts(spec) if d.annotations.has_python_sorts else spec, d
+        if not d.annotations.loops_in_any_order:
+            known[repr((model.network, model.restarts, False))] = known[key]
     return known[key]
 
 
@@ -215,18 +246,21 @@ def _translate_with_inference(
     fixes_order: bool = False,
     is_proof: bool = False,
     is_partial: bool = False,
+    any_order: bool = False,
 ) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
     locals (:mod:`.analysis.local_type_inference`) or of :mod:`.analysis.signature_inference`. The
-    methods that still fail are then tried in their :mod:`.normal_form`."""
+    methods that still fail are then tried in their :mod:`.normal_form`. With ``any_order``, the
+    loops that are refused even there for their order are marked."""
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
     normal_forms: dict[Any, Function] = {}
-    refusals, other_ties = Refusals(), set[Any]()
+    refusals, other_ties, marked = Refusals(), set[Any](), frozenset[Span]()
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         found.normal_forms, found.fixes_order = normal_forms, fixes_order
         found.is_partial, found.methods_with_other_ties = is_partial, other_ties
+        found.loops_in_any_order = marked
         found.loop_invariants = loop_invariants_of(protocol) if is_proof else {}
         if is_cluster(protocol):
             found.extensions = extensions_of(protocol)
@@ -237,7 +271,9 @@ def _translate_with_inference(
         except SpecError as errors:
             is_new = found.has_inferred_new_sorts
             if not (is_new or _normalise_failed(found, errors, refusals, is_cluster(protocol))):
-                if not (is_partial and remove_refused_statements(found, errors)):
+                if any_order and found.loops_refused_for_order - marked:
+                    marked |= found.loops_refused_for_order
+                elif not (is_partial and remove_refused_statements(found, errors)):
                     _raise_with_written_names(errors)
         strings = tuple(sorted({*strings, *found.new_strings}))
         local_sorts = {} if found.new_strings else local_sorts | found.new_locals
@@ -316,6 +352,9 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
         ]
         check_shared_mutation(d, [*steps, *(x.body for x in properties), *mappings])
+    for x in (*(f for f in d.functions.values() if f.result is not None), *properties):
+        if d.annotations.loops_in_any_order and has_any_order(x.body):  # it becomes an expression
+            d.errors.add(Diagnostic.LOOP_ORDER.error(x.span, domain="a set", reason=IN_A_VALUE))
     d.errors.raise_if_any()
     stricter = (x for x, tree in d.annotations.normal_forms.items() if is_stricter(tree, x))
     return n.Spec(

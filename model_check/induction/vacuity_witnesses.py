@@ -28,7 +28,8 @@ from ..backends.interpret import Interpreter
 from ..explore.reachable import ReachableStates
 from ..explore.search import Path
 from ..explore.system import State, Transition
-from ..frontend.read import read
+from ..frontend.read import read_for_proof
+from ..ir.any_order import depends_on_order
 from ..ir.nodes import PropertyKind
 from .obligations.proof_obligations import VerificationConditions
 
@@ -125,14 +126,14 @@ def find_non_vacuity_witnesses(conditions: VerificationConditions) -> NonVacuity
             # Without a network field, the proof's own translation serves, and it is cached.
             has_network = any(f.network is not None for f in conditions.spec.fields)
             alike = model if has_network else replace(model, network=proof.network or SetNetwork())
-            system = Interpreter(read(model.protocol, alike), model)
+            system = Interpreter(read_for_proof(alike), model)
             searches[i] = _WitnessSearch(system, model, wanted, claims, found)
             if proof.scenario and searches[i].follow_scenario(proof.scenario):
                 break
         searches[i].run(thorough=thorough)
     if models and not (found.false or found.broken):
         for model in _three_node_instances(conditions, models[0]):
-            system = Interpreter(read(model.protocol, model), model)
+            system = Interpreter(read_for_proof(model), model)
             _WitnessSearch(system, model, wanted, claims, found).search_by_swarm()
     found.dead = tuple(sorted(wanted - found.fired.keys()))
     return found
@@ -144,7 +145,7 @@ def find_unmet_premises(conditions: VerificationConditions) -> tuple[list[str], 
     proof, complete = conditions.proof, True
     unmet = list(conditions.goals) if proof.instances else []
     for model in (_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances):
-        system = Interpreter(read(model.protocol, model), model)
+        system = Interpreter(read_for_proof(model), model)
         unmet = [x for x in unmet if x in system.invariants_with_premise()]
         search = _PremiseSearch(system, model, unmet)
         complete &= search.is_done or search.run_until_met()
@@ -183,7 +184,7 @@ class _WitnessSearch:
         self.system = system
         self.model = model
         self.wanted = wanted
-        self.claims = claims
+        self.claims = frozenset[str]() if depends_on_order(system.spec) else claims
         self.found = found
         self.chance = random.Random(0)
 

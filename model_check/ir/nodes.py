@@ -246,7 +246,8 @@ class Branch(Node):
 
 @dataclass(frozen=True, slots=True)
 class Loop(Node):
-    """Execute the body once for each element. The result does not depend on the order."""
+    """Execute the body once for each element. The result does not depend on the order, unless
+    the loop has the mark of :mod:`.any_order`."""
 
     name: str
     sort: Sort

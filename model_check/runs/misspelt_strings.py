@@ -10,7 +10,7 @@ from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ..explore.system import UnusedCodeWarning
 from ..frontend.diagnostics.impossible_comparisons import warn_of_impossible_comparisons
-from ..frontend.read import read
+from ..frontend.read import read_for_proof
 from ..ir import nodes as n
 from ..ir.sorts import STRINGS, EnumSort, string_for_enum_member
 from ..ir.walk import children, subexpressions
@@ -22,7 +22,7 @@ def warn_of_misspelt_strings(model: Model) -> Iterator[UnusedCodeWarning]:
     """Warn of each string that occurs only as an operand of a test. However large the condition
     around it is, that test has the same result in every state."""
     with suppress(SpecError, Unsupported, RecursionError):  # the engine python needs no IR
-        tested, made = _classify_strings(read(model.protocol, model))
+        tested, made = _classify_strings(read_for_proof(model))
         if tested.keys() <= made:
             return
         constants = repr(model.constants)

@@ -20,7 +20,7 @@ from ..backends.codec import Codec
 from ..backends.interpret import Interpreter
 from ..discovery.discover import SPEC
 from ..explore.system import UnusedCodeWarning
-from ..frontend.read import read
+from ..frontend.read import read_for_proof
 from ..induction.validation.random_states import RandomStateGenerator
 from ..ir.sorts import BagSort, MapSort, SetSort, Sort
 from ..ir.walk import fields_read
@@ -54,7 +54,7 @@ def warn_of_tautologies(model: Model, names: Sequence[str]) -> Iterator[UnusedCo
 
 
 def _find_true_in_random_states(model: Model, names: list[str]) -> list[str]:
-    spec = read(model.protocol, model)
+    spec = read_for_proof(model)
     properties = tuple(p for p in spec.properties if p.name in names)
     system = Interpreter(replace(spec, actions=(), properties=properties, refinements=()), model)
     generator = RandomStateGenerator(system.codec, random.Random(0))

@@ -438,6 +438,16 @@ def check_handler(program: str, *, has_invariants: bool = False) -> str:
         return _compare_formulas(model, conditions)
 
 
+def check_formulas(program: str) -> str:
+    """Compare only the formulas, of a handler that only a proof can read."""
+    with loaded(write_node(program)) as (model,), caching_reflection():
+        try:
+            conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
+        except SpecError:
+            return "refused"
+        return _compare_formulas(model, conditions)
+
+
 def _compare_formulas(model: Model, conditions: VerificationConditions) -> str:
     (action,) = (x for x in conditions.spec.actions if x.name == "timeout")
     reference = PythonReference(model, Codec(conditions.spec, model))

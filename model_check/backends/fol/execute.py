@@ -15,6 +15,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir import walk
+from ...ir.any_order import has_any_order
 from ...ir.blame import blame_for_loop
 from ...ir.loop_invariants import split_invariants
 from ...ir.sorts import BOOL, BagSort, OptionSort, SeqSort, SetSort, Sort
@@ -314,6 +315,8 @@ class _SymbolicExecutor:
         invariants, body = split_invariants(s)
         if invariants:
             return self.execute_by_invariants(replace(s, body=body), invariants, run, path)
+        if has_any_order(body):  # each form would take the rounds to be independent
+            return self.execute_by_guess(s, run, path)
         # A handler is inlined many times, and trying each form of a loop can take seconds. A copy
         # that has taken a form must do so again, or the obligations of that form would be lost.
         copies = self.ev.copies_with_forms.setdefault(s.span, set())

@@ -14,6 +14,7 @@ from ....spec.lang.instrumentation import MAX_ITERATIONS
 from ....spec.lang.nodes.description import is_cluster
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.any_order import mark_any_order
 from ...ir.blame import blame_for_loop
 from ...ir.object_fields import split_object_fields
 from ...ir.walk import statements_in
@@ -200,17 +201,20 @@ def _translate_for_without_else(
         raise unordered_combinations_error(m, node.iter)
     if search is not None:
         return [*before, search]
+    is_ordered = m.is_ordered(found.domain)
+    if m.span(node.iter) in m.declared.annotations.loops_in_any_order:
+        loop, is_ordered = mark_any_order(loop), True
     if exits:
-        if not m.is_ordered(found.domain):
-            shown = ast.unparse(node.iter)
+        if not is_ordered:
+            shown = _note_refusal_for_order(m, node)
             if isinstance(exits[0], Break):
                 raise Diagnostic.LOOP_JUMP.error(exits[0].span, domain=shown)
             raise Diagnostic.RETURN_IN_LOOP.error(exits[0].span, domain=shown)
         return [*before, *arguments, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
     loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
-    if not m.is_ordered(found.domain):
+    if not is_ordered:
         if (reason := _explain_order_dependence(m, loop, kept)) is not None:
-            shown = ast.unparse(node.iter)
+            shown = _note_refusal_for_order(m, node)
             error = m.make_error(
                 Diagnostic.LOOP_ORDER,
                 make_node_spanning_keyword(node, "for"),
@@ -225,6 +229,14 @@ def _translate_for_without_else(
                 )
             raise error.advised(advise_on_unordered_loop(node, reason) or _advise_node(m, node))
     return [*before, *arguments, loop]
+
+
+def _note_refusal_for_order(m: MethodContext, loop: ast.For) -> str:
+    """Note a loop that a proof could read in any order, and return the text of its domain. The loop
+    of a helper with a value becomes an expression, which cannot carry the mark."""
+    if m.is_node_method and m.result is None:
+        m.declared.annotations.loops_refused_for_order.add(m.span(loop.iter))
+    return ast.unparse(loop.iter)
 
 
 def _explain_order_dependence(m: MethodContext, loop: n.Loop, kept: set[str]) -> str | None:

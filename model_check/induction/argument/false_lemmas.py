@@ -10,7 +10,8 @@ from ...answers.counterexample import behaviour_from_path
 from ...backends.interpret import Interpreter
 from ...explore.search import Path
 from ...explore.system import State, Transition
-from ...frontend.read import read
+from ...frontend.read import read_for_proof
+from ...ir.any_order import depends_on_order
 from ..obligations.proof_obligations import VerificationConditions
 from ..vacuity_witnesses import InvariantViolation
 
@@ -33,7 +34,9 @@ def find_breaking_run(
     proof = conditions.proof
     lawful = [x for x in proof.instances if all(proof.evaluate_assumptions(x).values())]
     for model in (replace(x, lengths=None, integers=None) for x in lawful):
-        system = Interpreter(read(model.protocol, model), model)
+        system = Interpreter(read_for_proof(model), model)
+        if depends_on_order(system.spec):
+            return None
         for path in _walk(system, MOST_SUCCESSORS // len(lawful)):
             if broken := system.broken_invariants(path.last, names):
                 short = _shorten(system, path, broken)

@@ -19,7 +19,7 @@ from ...backends.interpret import Interpreter
 from ...explore.property_checks import PropertyKind
 from ...explore.search import Finding, Path
 from ...explore.shorten_counterexample import shorten
-from ...frontend.read import read
+from ...frontend.read import read_for_proof
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir.walk import map_spec_expressions, may_raise_error, subexpressions
@@ -132,7 +132,7 @@ def replay_violation(found: RandomWalkViolationError) -> InvariantViolation | No
         )
         if model.restarts:
             model = replace(model, restarts=max(1, sum(bool(x.action.added) for x in steps)))
-        system = Interpreter(read(model.protocol, model), model)
+        system = Interpreter(read_for_proof(model), model)
         for initial in system.initial():
             try:
                 finding = _replay_steps(system, Path(initial), steps, found.claim)

@@ -16,7 +16,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.source import hints_of
-from ...frontend.read import read
+from ...frontend.read import read_for_proof
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
@@ -84,7 +84,7 @@ class PredicateVocabulary:
         comparisons = comparison_predicates(fields.facts, protocol)
         relations = [p for p in fields.facts if p.stage is Stage.BASIC]
         claims = [p.name for p in (*conditions.invariants, *conditions.steps)]
-        erased = read(proof.protocol, self._model_of(proof.protocol))
+        erased = read_for_proof(self._model_of(proof.protocol))
         lemmas, variables = authors_lemmas(conditions), [*self.sorts, s.INT]
         concepts = concept_predicates(proof, erased, variables)
         mined = MinedPredicates(erased, claims, lemmas, concepts, variables)
@@ -208,7 +208,7 @@ class PredicateVocabulary:
         }
         module = load_source_as_module("\n".join([*lines, ""]), scope)
         try:
-            spec = read(module.Atoms, self._model_of(module.Atoms))
+            spec = read_for_proof(self._model_of(module.Atoms))
         except SpecError as error:
             spans = [y for x in error.each for y in (x.span, *x.again) if y is not None]
             places = {x.line // 2 - 1 for x in spans if x.file == module.__file__}

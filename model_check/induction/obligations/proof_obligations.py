@@ -41,7 +41,11 @@ from ....spec.lang.protocol import Protocol
 from ...backends.fol.helper_loops import inline_for_prover, list_refusals_of_actions
 from ...frontend.faults import remove_restart_limit
 from ...frontend.loop_invariants import misuse_of
-from ...frontend.read import read, read_with_loop_invariants, read_without_refused_statements
+from ...frontend.read import (
+    read_for_proof,
+    read_with_loop_invariants,
+    read_without_refused_statements,
+)
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import SeqSort, SubsetSort
@@ -567,7 +571,7 @@ def read_inlined_protocol_ir(
     """
     model = model_without_sort_sizes(proof, protocol)
     try:
-        spec = read_with_loop_invariants(model) if with_loop_invariants else read(protocol, model)
+        spec = read_with_loop_invariants(model) if with_loop_invariants else read_for_proof(model)
     except SpecError as errors:
         _add_refusals_of_prover(errors, model)
         raise

@@ -20,6 +20,7 @@ from ...backends.fol import terms as t
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Term
 from ...ir import nodes as n
+from ...ir.any_order import has_any_order
 from ...validation.disagreement import Disagreement
 from ...validation.reference import Arguments, Outcome, PythonReference
 from ..obligations.proof_obligations import (
@@ -30,7 +31,7 @@ from ..obligations.proof_obligations import (
 )
 from ..solving.queries import Query, QueryEncoder, is_trivially_preserved
 from .finite_structure import Assignment, FormulaNotEvaluableError, InconsistentEncoding
-from .loop_replay import LoopReplay
+from .loop_replay import LoopReplay, Order
 from .rankings import RankingValidator
 from .state_encoding import StateEncoding
 
@@ -40,6 +41,12 @@ ENGINE = "the first-order formula"
 
 GOALS_PER_STEP = 4
 """After a step of each action, the goals of this many proof obligations are compared."""
+
+MOST_ORDERS = 150
+"""A step is compared under at most this many orders of its sets: all those of five elements."""
+
+ORDER = t.variable("order!", "")
+"""The key under which an assignment stores the order of its loops."""
 
 Step = tuple[SymbolicActionResult, Assignment, State]
 """A case of an action, the values of its parameter constants, and the state it leads to."""
@@ -59,6 +66,7 @@ class FormulaValidator:
         self.encoding = StateEncoding(lowering, reference.codec)
         self.structure = self.encoding.structure
         self._loops = LoopReplay(lowering.evaluator, self.encoding)
+        self._next_order: Order | None = None
         self.undetermined = 0
         self._random = chance
         self._state: State = ()
@@ -196,8 +204,13 @@ class FormulaValidator:
 
     def _run_loops(self, case: SymbolicActionResult, given: Assignment) -> None:
         """Give each loop of a step the values that it has before its last round."""
-        for _ in self._loops.follow(case.loops, given) if case.loops else ():
-            pass
+        self._loops.order = given.get(ORDER, ())
+        try:
+            for _ in self._loops.follow(case.loops, given) if case.loops else ():
+                pass
+            self._next_order = self._loops.find_next_order()
+        finally:
+            self._loops.order = ()
 
     def _list_enabling_arguments(self, case: SymbolicActionResult) -> Iterator[Assignment]:
         enabled = t.conjunction((*case.facts, case.guard))
@@ -270,12 +283,31 @@ class FormulaValidator:
         for case in self.lowering.action_cases(action):
             for given in self._list_enabling_arguments(case):
                 arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
-                target = self.encoding.evaluate_symbolic_state(
-                    dict(case.fields), self._state, given
-                )
+                target = self._read_target(case, given)
+                if case.loops and has_any_order(action.body):
+                    target = self._follow_order_of_python(action, arguments, (case, given, target))
                 if steps.setdefault(arguments, (case, given, target))[2] != target:
                     raise InconsistentEncoding(f"one step of {action.name} has two successors")
         return steps
+
+    def _read_target(self, case: SymbolicActionResult, given: Assignment) -> State:
+        return self.encoding.evaluate_symbolic_state(dict(case.fields), self._state, given)
+
+    def _follow_order_of_python(self, action: n.Action, arguments: Arguments, step: Step) -> State:
+        """The formula allows a successor for each order of a set. Return Python's if it is one of
+        them, and note its order in the step's assignment."""
+        case, given, target = step
+        try:
+            expected = self.reference.action_steps(action, self._state, [arguments]).targets
+        except SpecError as error:
+            raise self.reference.python_only_error(error, ENGINE, self._state) from None
+        for _ in range(MOST_ORDERS):
+            if target == expected.get(arguments, target) or self._next_order is None:
+                return target
+            given[ORDER] = self._next_order
+            self._run_loops(case, given)
+            target = self._read_target(case, given)
+        raise FormulaNotEvaluableError
 
     def _compare_goals(self, action: n.Action, part: ObligationKind, step: Step) -> None:
         """Check that a goal is false if the step breaks its property. A goal omits what is assumed

@@ -22,7 +22,10 @@ from ...ir.sorts import Sort
 from .finite_structure import Assignment, FormulaNotEvaluableError
 from .state_encoding import StateEncoding
 
-__all__ = ["LoopReplay"]
+__all__ = ["LoopReplay", "Order"]
+
+Order = tuple[int, ...]
+"""Which of the remaining elements each round over a set takes; after its end, always the first."""
 
 
 class LoopReplay:
@@ -30,6 +33,9 @@ class LoopReplay:
 
     def __init__(self, evaluator: SymbolicEvaluator, encoding: StateEncoding) -> None:
         self._evaluator, self._encoding = evaluator, encoding
+        self.order: Order = ()
+        self.widths: list[int] = []
+        """From how many elements each round of the last run has taken one."""
         self._stored: dict[int, tuple[v.Value, Sort, Value]] = {}
         self._symbolic: dict[tuple[int, n.Expr], tuple[SymbolicEnvironment, v.Value]] = {}
 
@@ -37,8 +43,16 @@ class LoopReplay:
         """Run the loops of a step, and pause before each round and at each exit. Each loop keeps
         its last values. **Errors** FormulaNotEvaluableError, InconsistentEncoding."""
         self._stored.clear()
+        self.widths.clear()
         self._encoding.load_loop_state(())
         return self._follow(loops, given)
+
+    def find_next_order(self) -> Order | None:
+        """Return the order after that of the last run, as an odometer does; None after the last."""
+        digits = [*self.order, *[0] * len(self.widths)][: len(self.widths)]
+        while digits and digits[-1] + 1 == self.widths[len(digits) - 1]:
+            digits.pop()
+        return (*digits[:-1], digits[-1] + 1) if digits else None
 
     def _follow(self, loops: Sequence[EncodedLoop], given: Assignment) -> Iterator[None]:
         holds = self._encoding.structure.evaluate
@@ -64,7 +78,10 @@ class LoopReplay:
         }
         if cut.element is not None:
             left = self._read(cut.domain, loop.entry.env, given) - values[cut.progress]
-            values |= {cut.element: min(left, key=repr)} if left else {}
+            if left:
+                chosen = self.order[len(self.widths) : len(self.widths) + 1] or (0,)
+                values[cut.element] = sorted(left, key=repr)[chosen[0]]
+                self.widths.append(len(left))
         for x, value in values.items():
             symbolic = loop.entry.env.names[x.name]
             self._stored[id(symbolic)] = symbolic, x.sort, value

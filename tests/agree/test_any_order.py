@@ -1,0 +1,79 @@
+"""A proof reads a set or dict in any order, and its formulas allow the one that Python takes."""
+
+from itertools import permutations
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.induction.validation.loop_replay import LoopReplay
+from ballotproof.model_check.validation.disagreement import Disagreement
+
+from ..docs.command import run_here
+from .paper_programs import check_formulas, check_handler
+
+pytestmark = pytest.mark.critical
+
+VOTERS = (Path(__file__).parents[1] / "data" / "as_python" / "any_order.py").read_text("utf-8")
+LOOPS = {
+    "append": "for x in self.counts.values():;\tself.queue.append(x)",
+    "last": "for k, x in self.counts.items():;\tself.last = 2 * self.last + k",
+    "break": "for k in self.counts:;\tself.last += k;\tif k == 2:;\t\tbreak",
+    "return": "for k in self.counts:;\tself.output(k);\tif k == 2:;\t\treturn;self.done = 7",
+    "inner": "for p in range(2):;\tfor k in self.counts:;\t\tself.last = 2 * self.last + k",
+    "helper": "self.each();@def each(self) -> None:;\tfor k in self.counts:;\t\tself.last = k",
+}
+
+
+def fill(order):
+    return f"self.counts = {dict.fromkeys(order, 0) | {k: k + 3 for k in order}};"
+
+
+@pytest.mark.parametrize("order", list(permutations((1, 2, 3))), ids=str)
+@pytest.mark.parametrize("name", LOOPS)
+def test_the_formulas_agree_with_each_order_of_a_dict(name, order):
+    assert check_formulas(fill(order) + LOOPS[name]) == "agrees in 5 states, but forgets a loop"
+
+
+@pytest.mark.parametrize("name", LOOPS)
+def test_a_search_still_leaves_the_loop_to_python(name):
+    assert check_handler(LOOPS[name]) == "refused"
+
+
+def test_formulas_for_only_one_order_would_differ():
+    with patch.object(LoopReplay, "find_next_order", lambda _: None), pytest.raises(Disagreement):
+        check_formulas(fill((3, 1, 2)) + LOOPS["append"])
+
+
+@pytest.mark.parametrize(
+    "helpers",
+    [
+        "def f(self) -> int:;\tx = 0;\tfor k in self.counts:;\t\tx = k;\treturn x",
+        "def f(self) -> int:;\txs = [0];\tself.g(xs);\treturn xs[0];"
+        "def g(self, xs: list[int]) -> None:;\tfor k in self.counts:;\t\txs[0] = k",
+    ],
+    ids=["own loop", "loop of a callee"],
+)
+def test_a_helper_with_a_value_may_not_rely_on_an_order(helpers):
+    assert check_formulas(f"self.last = self.f();@{helpers}") == "refused"
+
+
+def prove(text, folder):
+    (folder / "voters.py").write_text(text, "utf-8")
+    return run_here(["prove", "voters.py", "--jobs=1", "--time=60"], folder)
+
+
+def test_a_loop_that_no_property_reads_is_no_obstacle(tmp_path):
+    code, said = prove(VOTERS, tmp_path)
+    assert (code, "proved for every size" in said) == (0, True), said
+
+
+def test_what_holds_in_only_some_orders_is_refuted(tmp_path):
+    claim = """
+    @invariant
+    def own_vote_first(self) -> bool:
+        nodes = self.nodes
+        return all(nodes[n].recent[0] == nodes[n].vote for n in Id if n in nodes[n].heard)
+"""
+    code, said = prove(VOTERS.replace("\n\nMODELS", f"{claim}\n\nMODELS"), tmp_path)
+    assert (code, "violates own_vote_first" in said) == (12, True), said
