@@ -190,13 +190,7 @@ ci ci-rest ci-survey test-release: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest
 ci ci-rest test-release: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000
 NOT_NIGHTLY := -m "not (slow and nightly)" --deselect tests/spec/test_models.py::test_a_model_of_the_survey
 
-# The processor minutes of the tests that CI chooses. In case the estimates are wrong, none starts
-# that would end later than STOP minutes after the start of CI.
-BUDGET := 5
-STOP := 27
-export CI_START := $(or $(CI_START),$(shell date +%s))
-
-ci: test  ## all that CI runs: also the manual, `make survey`, the wheel and the slow tests that matter most (BUDGET=5 processor minutes of those)
+ci: test  ## all that CI runs: also the manual, `make survey`, the wheel and a case of every test that is not nightly
 	$(MAKE) --no-print-directory ci-rest
 
 # Tests read the built manual. The longest stages come first.
@@ -205,10 +199,8 @@ ci-rest: playground kernels
 	$(MAKE) --no-print-directory test-chosen
 CI_STAGES := docs test-wheel survey player
 
-# The workers take the tests in order, so the rotation is the first to miss the time limit.
 test-chosen: $(READY_DEV) kernels
-	$(PYTEST) --dist load --maxschedchunk 4 --durations 10 $(NOT_NIGHTLY) \
-		--level ci --budget $(BUDGET) --stop-at $$(($(CI_START) + 60 * $(STOP)))
+	$(PYTEST) --durations 10 $(NOT_NIGHTLY) --level ci
 
 # The same as four jobs for separate machines. They have time for pyright and `make check` too.
 ci-static: lint player pyright test-wheel

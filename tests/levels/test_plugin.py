@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from ..affected import ROOT
-from .plugin import QUICK_S
+from .selection import OTHER_S
 
 pytestmark = pytest.mark.skipif(
     not (ROOT / "Makefile").exists(), reason="a source distribution has no levels"
@@ -38,13 +38,14 @@ DURATIONS = f"""tests/test_a.py
   test_long quick 1
   test_critical quick 4
   test_draws quick 1
-  test_draws sample 0.01
-  test_cases quick {QUICK_S}
+  test_draws sample 2
+  test_cases quick {OTHER_S}
   test_slow slow 20
   test_gone quick 1
 """
-QUICK = {"plain", "new", "draws", "cases[1]", "only_nightly"}
-CI = {"critical[1]", "critical[2]", "long", "draws", "cases[2]", "slow[1]"}
+QUICK = {"plain", "new", "draws", "cases[1]", "critical[2]", "only_nightly"}
+CI = {"long", "draws", "cases[2]", "slow[1]"}
+ALL = QUICK | CI | {"critical[1]"}
 
 
 @pytest.fixture
@@ -66,7 +67,6 @@ def run(suite, target, *more, **variables):
     makefile = (ROOT / "Makefile").read_text("utf-8").replace("\\\n", "")
     (line,) = re.findall(rf"^{target}:.*\n\t(\$\(PYTEST\).*)$", makefile, re.MULTILINE)
     variables = {**dict(re.findall(r"^(\w+) := (.*)", makefile, re.MULTILINE)), **variables}
-    line = re.sub(r"--stop-at .*", "", line)
     line = re.sub(r"\$\((\w+)\)", lambda x: variables.get(x[1], ""), line)
     command = [sys.executable, "-m", "pytest", *shlex.split(line)[1:], "-rp", *more, "tests"]
     done = subprocess.run(command, cwd=suite, capture_output=True, text=True, check=False)
@@ -76,31 +76,21 @@ def run(suite, target, *more, **variables):
 def test_each_test_has_its_level(suite):
     assert run(suite, "pytest", "-n0", TESTS="--level quick")[0] == QUICK
     assert run(suite, "test-chosen", "-n0")[0] == CI
-    assert run(suite, "test-all", "-n0")[0] == QUICK | CI
+    assert run(suite, "test-all", "-n0")[0] == ALL
     assert run(suite, "test-nightly", "-n0")[0] == {"slow[2]"}
-
-
-def test_ci_names_what_it_leaves_out(suite):
-    passed, said = run(suite, "test-chosen", "--stop-at=1", BUDGET="0.2")
-    assert passed == {"critical[2]"}
-    assert "left out: 1 cases" in said
-    assert "out of time: 4 of the chosen cases" in said
-    left_out = (suite / ".pytest_cache/left-out.txt").read_text("utf-8").splitlines()
-    assert left_out[0] == "tests/test_a.py::test_slow[1]"
-    assert {x.partition("::test_")[2] for x in left_out} == CI - passed
 
 
 def test_a_marker_that_names_no_case_fails_its_test(suite):
     (suite / "tests/test_a.py").write_text(SUITE.replace('("2")', '("renamed")'), "utf-8")
     passed, said = run(suite, "test-all", "-n0")
-    assert passed == (QUICK | CI) - {"slow[1]"}
+    assert passed == ALL - {"slow[1]"}
     assert "`nightly` names 'renamed', which is no case here" in said
 
 
 def test_a_release_resumes_with_what_has_not_passed(suite):
     test = "import os\ndef test_flag(): assert os.path.exists('flag')\n"
     (suite / "tests/test_b.py").write_text(test, "utf-8")
-    assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == QUICK | CI
+    assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == ALL
     (suite / "flag").touch()
     assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == {"flag"}
     subprocess.run([sys.executable, "-m", "tests.levels.durations"], cwd=suite, check=True)
