@@ -48,6 +48,7 @@ from .dispatch import (
     translate_expression,
     translate_value_or_condition,
 )
+from .join_paths import join_paths
 from .python_sorts import UnorderedListSort, mutable_part_sorts
 from .scope import LocalBinding, NameAllocator, Scope
 from .specialisation import specialise, translate_collection_argument
@@ -457,7 +458,7 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
         for x in _translate_hoisted_choices(m, given, scope)
     )
     copies = () if is_action else copy_rebound_parameters(m, scope)
-    statements = early + copies + translate_block(m, m.node.body, scope)
+    statements = early + copies + join_paths(translate_block(m, m.node.body, scope), scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
         m.errors.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
     if is_action:
@@ -554,7 +555,7 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     m.choices = []
     scope.names.used.update(x.name for x in tie_choices(d.protocol, method))
     statements = _translate_hoisted_choices(m, given, scope)
-    statements += translate_block(m, m.node.body, scope)
+    statements += join_paths(translate_block(m, m.node.body, scope), scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
     m.errors.merge_into(d.errors)

@@ -3,6 +3,7 @@
 The IR leaves a block only by the ``Return`` of a whole function. So the statements after a jump
 move into the branches that do not take it, and a flag skips the remaining iterations. A loop that
 only searches becomes a quantifier instead, which needs no order and has a first-order form.
+:mod:`.join_paths` keeps the number of copies small.
 
 **Source** A. M. Erosa and L. J. Hendren, "Taming Control Flow" (ICCL 1994).
 """
@@ -16,7 +17,6 @@ from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import bound_names, rename_variables, statements_in, variable_names
-from ..ir.wellformed import always_returns
 from .builders import (
     fresh_variable,
     make_bool_literal,
@@ -25,6 +25,7 @@ from .builders import (
     wrap_in_option,
 )
 from .context import ProtocolContext
+from .join_paths import append_unless_returns, join_paths, move_rest_into_paths
 from .places import aliasing_marks
 from .scope import Scope
 
@@ -49,26 +50,9 @@ class Continue(n.Return):
     """A ``continue``, until its loop is translated."""
 
 
-def _has_jump(s: n.Stmt) -> bool:
-    return any(isinstance(x, n.Return) for x in statements_in((s,)))
-
-
-def _append_unless_returns(branch: Block, rest: Block) -> Block:
-    return branch if always_returns(branch) else (*branch, *rest)
-
-
-def replace_jumps(body: Block, instead: Callable[[n.Return], Block]) -> Block:
+def replace_jumps(body: Block, instead: Callable[[n.Return], Block], scope: Scope) -> Block:
     """Rewrite a block so that each jump is the end of a path, and replace it there."""
-    for i, s in enumerate(body):
-        if isinstance(s, n.Return):
-            return *body[:i], *instead(s)
-        if isinstance(s, n.Branch) and _has_jump(s):
-            then, orelse = (
-                replace_jumps(_append_unless_returns(x, body[i + 1 :]), instead)
-                for x in (s.then, s.orelse)
-            )
-            return *body[:i], replace(s, then=then, orelse=orelse)
-    return body
+    return move_rest_into_paths(join_paths(body, scope), instead)
 
 
 def lower_loop_with_exit_flags(
@@ -92,7 +76,7 @@ def lower_loop_with_exit_flags(
         )
         return n.Let(returned.name, value, span=s.span), stop
 
-    body = (n.Branch(running, replace_jumps(loop.body, instead), (), span=at),)
+    body = (n.Branch(running, replace_jumps(loop.body, instead, scope), (), span=at),)
     statements = n.Let(running.name, make_bool_literal(True, at), span=at), replace(loop, body=body)
     if not any(type(x) is n.Return for x in statements_in(loop.body)):
         return statements, running
@@ -135,7 +119,7 @@ def lower_search_loop_to_any(
             return None
         test = rename_variables(s.test, names)
         then, orelse = (
-            reaches_exit(_append_unless_returns(x, rest), names) for x in (s.then, s.orelse)
+            reaches_exit(append_unless_returns(x, rest), names) for x in (s.then, s.orelse)
         )
         if (then, orelse) == (make_bool_literal(True, at), make_bool_literal(False, at)):
             return test

@@ -24,6 +24,7 @@ from .diagnostics.special_methods import check_protocol_class
 from .dispatch import conditional_branches, translate_block, translate_expression
 from .faults import remove_restart_limit
 from .functions import check_unsupported_function_features, is_enumerable, translate_parameters
+from .join_paths import join_paths
 from .scope import NameAllocator, Scope
 
 __all__ = ["translate_property", "translate_refinement"]
@@ -55,7 +56,7 @@ def translate_property(
         m.after_name = given[0].arg
     elif given:
         raise Diagnostic.INVARIANT_PARAMETERS.error(at, kind=kind.value, name=name, result="bool")
-    body = translate_block(m, m.node.body, scope)
+    body = join_paths(translate_block(m, m.node.body, scope), scope)
     if not m.skipped_statements and not always_returns(body):
         m.errors.add(Diagnostic.MISSING_RETURN.error(at, name=name))
     if kind is n.PropertyKind.ASSUMPTION and m.reads:

@@ -14,6 +14,7 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 
 __all__ = [
+    "is_made_of_scalars",
     "BOOL",
     "INT",
     "NEVER",
@@ -349,3 +350,12 @@ def is_subsort(a: Sort, b: Sort) -> bool:
 
 def is_ordered(sort: Sort) -> bool:
     return isinstance(sort, IntSort) or (isinstance(sort, ElementSort) and sort.ordered)
+
+
+def is_made_of_scalars(sort: Sort) -> bool:
+    """Return whether a value has only bools, ints and elements, in options and tuples."""
+    if type(sort) is OptionSort:
+        return is_made_of_scalars(sort.of)
+    if type(sort) is TupleSort:
+        return all(map(is_made_of_scalars, sort.items))
+    return type(sort) in (BoolSort, IntSort, ElementSort, EnumSort)

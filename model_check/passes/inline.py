@@ -11,7 +11,7 @@ from ...spec.lang.errors import InternalError
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.show import show_stmt
-from ..ir.sorts import BOOL, SeqSort, Sort, TupleSort, common_sort
+from ..ir.sorts import BOOL, SeqSort, Sort, TupleSort, common_sort, is_made_of_scalars
 from ..ir.wellformed import always_returns
 from .fresh_names import FreshNames
 from .known_values import KnownValues
@@ -25,6 +25,9 @@ Substitution = Mapping[str, n.Expr]
 
 NO_SUBSTITUTION: Substitution = {}
 """The identity substitution, for the caller's own names, which need no renaming."""
+
+MOST_COPIES = 64
+"""A branch is copied for each local that it assigns, unless nesting makes more copies than this."""
 
 LARGE_BODY_NODES = 1_000
 """Calls may be left in an action or property whose full inlining would exceed this many nodes."""
@@ -336,12 +339,18 @@ class _Inliner:
     def merge_branch_assignments(
         self, s: n.Branch, rest: Block, meaning: Substitution, result: Sort
     ) -> n.Expr:
-        """Convert a branch that only assigns locals: each local becomes its own conditional."""
+        """Convert a branch that only assigns locals: each local becomes its own conditional.
+        That copies the branch for each local, and so on at each level of nesting. If those copies
+        would be many, one conditional gives a tuple of all locals."""
+        kept = _locals_defined_after(s, meaning)
+        if len(kept) ** _nesting_depth(s) > MOST_COPIES and all(
+            map(is_made_of_scalars, kept.values())
+        ):
+            return self.merge_assignments_in_tuple(s, kept, rest, meaning, result)
         test = self.inline_expression(s.test, meaning)
         chosen = self.names.fresh("test")
         given: list[tuple[str, n.Expr]] = [(chosen, test)]
         after = dict(meaning)
-        kept = _locals_defined_after(s, meaning)
         if not kept and (s.then or s.orelse):
             then, orelse = (
                 self.block_to_error_check_expression(x, meaning, s) for x in (s.then, s.orelse)
@@ -362,6 +371,22 @@ class _Inliner:
         for name, value in reversed(given):
             built = n.LetIn(name, value, built, built.sort, span=s.span)
         return built
+
+    def merge_assignments_in_tuple(
+        self, s: n.Branch, kept: dict[str, Sort], rest: Block, meaning: Substitution, result: Sort
+    ) -> n.Expr:
+        at, sort = s.span, TupleSort(tuple(kept.values()))
+        now = n.Tuple(tuple(n.Var(x, kept[x], span=at) for x in kept), sort, span=at)
+        test = self.inline_expression(s.test, meaning)
+        then, orelse = (
+            self.block_to_expression((*x, n.Return(now, span=at)), meaning, sort)
+            for x in (s.then, s.orelse)
+        )
+        whole = n.Var(self.names.fresh("after"), sort, span=at)
+        after = {x: n.TupleItem(whole, i, kept[x], span=at) for i, x in enumerate(kept)}
+        value = self.block_to_expression(rest, {**meaning, **after}, result)
+        merged = _make_conditional(test, then, orelse, sort, s)
+        return n.LetIn(whole.name, merged, value, value.sort, span=at)
 
     def block_to_error_check_expression(
         self, body: Block, meaning: Substitution, s: n.Stmt
@@ -402,6 +427,12 @@ class _Inliner:
             )
         value = self.block_to_expression(rest, {**meaning, **unpack_accumulator(after)}, result)
         return n.LetIn(after, built, value, value.sort, span=at)
+
+
+def _nesting_depth(s: n.Stmt) -> int:
+    if not isinstance(s, n.Branch):
+        return 0
+    return 1 + max(map(_nesting_depth, (*s.then, *s.orelse)), default=0)
 
 
 def _reassigned_locals(body: Block, meaning: Substitution) -> dict[str, Sort]:

@@ -157,10 +157,12 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     return [start, *loop, n.Branch(completed, orelse, (), span=at)]
 
 
-def _clear_flag_before_breaks(body: tuple[n.Stmt, ...], flag: n.Var) -> tuple[n.Stmt, ...]:
+def _clear_flag_before_breaks(
+    body: tuple[n.Stmt, ...], flag: n.Var, scope: Scope
+) -> tuple[n.Stmt, ...]:
     """Make a flag false before each ``break`` of a loop's body."""
     clear = n.Let(flag.name, make_bool_literal(False, flag.span), span=flag.span)
-    return replace_jumps(body, lambda s: (clear, s) if isinstance(s, Break) else (s,))
+    return replace_jumps(body, lambda s: (clear, s) if isinstance(s, Break) else (s,), scope)
 
 
 def _translate_for_without_else(
@@ -185,12 +187,12 @@ def _translate_for_without_else(
     kept = _defined_locals(m, scope)
     loop = _translate_loop(m, node, node.target, node.body, found, scope)
     if completed is not None:
-        loop = replace(loop, body=_clear_flag_before_breaks(loop.body, completed))
+        loop = replace(loop, body=_clear_flag_before_breaks(loop.body, completed, scope))
         kept.add(completed.name)
     jumps = [x for x in statements_in(loop.body) if isinstance(x, n.Return)]
     exits = [x for x in jumps if not isinstance(x, Continue)]
     if m.skipped_statements > gaps:
-        return [*before, replace(loop, body=replace_jumps(loop.body, lambda _: ()))]
+        return [*before, replace(loop, body=replace_jumps(loop.body, lambda _: (), scope))]
     refuse_changed_containers(m, node, loop, containers)
     check_loop_over_lazy_call(m, node, loop)
     changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
@@ -211,7 +213,7 @@ def _translate_for_without_else(
                 raise Diagnostic.LOOP_JUMP.error(exits[0].span, domain=shown)
             raise Diagnostic.RETURN_IN_LOOP.error(exits[0].span, domain=shown)
         return [*before, *arguments, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
-    loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
+    loop = replace(loop, body=replace_jumps(loop.body, lambda _: (), scope))
     if not is_ordered:
         if (reason := _explain_order_dependence(m, loop, kept)) is not None:
             shown = _note_refusal_for_order(m, node)

@@ -358,4 +358,4 @@ def _inline_helper_call(
             return ()
         return (n.Let(returned.name, widen_to_sort(scope, s.value, returned.sort), span=s.span),)
 
-    return [*statements, *replace_jumps(body, store_result)], returned
+    return [*statements, *replace_jumps(body, store_result, scope)], returned

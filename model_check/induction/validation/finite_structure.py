@@ -39,6 +39,10 @@ MAX_SPLITS = 6
 RANDOM_INSTANCES = 3
 """A sampled formula is evaluated on its least, its greatest and this many random values."""
 
+LARGE_TERM = 64
+"""A term of more nodes is evaluated once for each assignment. Branches in a row share their terms,
+and as a tree those are exponentially large."""
+
 OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "=": operator.eq, "<=": operator.le, "<": operator.lt, "+": operator.add, "-": operator.sub,
     "*": operator.mul, "div": operator.floordiv, "mod": operator.mod,
@@ -90,6 +94,9 @@ class FiniteStructure:
         self._queries: dict[tuple[Term, tuple[Term, ...]], Compiled] = {}
         self._unknowns: dict[Term, frozenset[Term]] = {}
         self._memo: dict[Hashable, Any] = {}
+        self._sizes: dict[Term, int] = {}
+        self._large_values: dict[Hashable, Any] = {}
+        """The values of large terms, during one evaluation or query."""
 
     def reset_tables_for_new_state(self) -> None:
         """Empty the tables, for another state."""
@@ -109,6 +116,7 @@ class FiniteStructure:
 
     def evaluate(self, term: Term, given: Assignment) -> Any:
         """Return the value of a term or formula. **Errors** FormulaNotEvaluableError."""
+        self._large_values.clear()
         return self._compile(term)(given)
 
     def holds_on_samples(self, formula: Term, chance: random.Random) -> bool:
@@ -136,6 +144,7 @@ class FiniteStructure:
                 list(key[1]), list(_conjuncts(formula)), _append_solution_and_continue
             )
         found: list[Assignment] = []
+        self._large_values.clear()
         self._queries[key]({**given, FOUND: found})
         return [*{tuple(map(x.get, key[1])): x for x in found}.values()] if found[1:] else found
 
@@ -157,8 +166,24 @@ class FiniteStructure:
     def _compile(self, term: Term) -> Compiled:
         found = self._compiled.get(term)
         if found is None:
-            found = self._compiled[term] = self._build_closure(term)
+            found = self._compiled[term] = self._share_if_large(term, self._build_closure(term))
         return found
+
+    def _share_if_large(self, term: Term, compute: Compiled) -> Compiled:
+        size = 1 if term.binders else 1 + sum(self._sizes.get(x, 1) for x in term.args)
+        self._sizes[term] = size if size <= LARGE_TERM else 1
+        if size <= LARGE_TERM:
+            return compute
+        unknowns, known = tuple(self.free_variables_and_parameters(term)), self._large_values
+
+        def look_up(given: Assignment) -> Any:
+            key = (term, *map(given.get, unknowns))
+            value = known.get(key)
+            if value is None:
+                value = known[key] = compute(given)
+            return value
+
+        return look_up
 
     def _build_closure(self, term: Term) -> Compiled:
         if _is_variable_or_parameter(term):
