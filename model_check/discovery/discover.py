@@ -40,7 +40,7 @@ from ...spec.lang.errors import (
 )
 from ...spec.lang.lemmas import lemmas_of
 from ...spec.lang.model import Model, constants_of, sorts_of
-from ...spec.lang.nodes.description import is_cluster, is_node_class
+from ...spec.lang.nodes.description import is_cluster, is_node_class, roles_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
@@ -78,6 +78,7 @@ __all__ = [
     "import_target_module",
     "is_shipped",
     "proof_of_lemmas",
+    "protocols_extended_by",
     "protocols_in",
     "read_models_or_proofs_list",
     "shipped_models",
@@ -496,6 +497,9 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     protocols = protocols_in(module)
     if name is not None:
         protocol = _find_protocol_class(module, name, place)
+        if is_node_class(node := getattr(module, name, None)) and _clusters_for(node)[1:]:
+            each = (own_or_inherited_models(x, shown, models) for x in _clusters_for(node))
+            return [replace(f, module=f.source) for found in each for f in found]
         named = own_or_inherited_models(protocol, shown, models)
         if protocol in _base_protocols_without_models(
             module
@@ -508,13 +512,13 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
         ]
     if not protocols and not models:
         for node in _node_classes_in(module)[-1:]:
-            _cluster_for(node)  # says what a node class lacks
+            _clusters_for(node)  # says what a node class lacks
         error = Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=place)
         for base in filter(is_node_class, vars(module).values()):
             raise error.advised(f"a variant extends its base, as in `class Mine({base.__name__}):`")
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
     with_models = {f.model.protocol for f in models}
-    extended = {base for p in protocols for base in p.__mro__[1:]}
+    extended = protocols_extended_by(protocols)
     refined = {getattr(x, "__abstract__", None) for p in with_models for x in vars(p).values()}
     without = [p for p in protocols if p not in with_models | extended]
     without = [p for p in without if p not in refined or _has_properties(p)]
@@ -528,7 +532,7 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
 def _base_protocols_without_models(module: ModuleType) -> list[type[Protocol]]:
     """Return the protocols of a module that have no model, and that another of them extends."""
     protocols = protocols_in(module)
-    extended = {base for p in protocols for base in p.__mro__[1:]}
+    extended = protocols_extended_by(protocols)
     with_models = {m.protocol for m in getattr(module, "MODELS", ())}
     return [p for p in protocols if p in extended - with_models]
 
@@ -659,7 +663,7 @@ def _with_unique_names(models: Iterable[Model]) -> Iterator[Model]:
 
 
 def protocols_in(module: ModuleType) -> list[type[Protocol]]:
-    """Return the protocols that a module defines, or else those that its node classes imply."""
+    """Return the protocols that a module defines, and then those that its node classes imply."""
     written = [
         value
         for value in vars(module).values()
@@ -667,34 +671,55 @@ def protocols_in(module: ModuleType) -> list[type[Protocol]]:
         and issubclass(value, Protocol)
         and value.__module__ == module.__name__
     ]
-    return written or _implied_clusters_in(module)
+    return [*dict.fromkeys([*written, *_implied_clusters_in(module, written)])]
+
+
+def protocols_extended_by(protocols: Iterable[type[Protocol]]) -> set[type[Any]]:
+    """Return the bases for which these protocols stand. A cluster that nobody has written stands
+    for none, and no cluster for one that runs a sibling of its nodes."""
+    found: set[type[Any]] = set()
+    for protocol in protocols:
+        if not (roles := roles_of(protocol)):
+            found.update(protocol.__mro__[1:])
+        elif not _is_implied(protocol):
+            run = {x for role in roles for x in role.__mro__}
+            found.update(x for x in protocol.__mro__[1:] if run.issuperset(roles_of(x)))
+    return found
 
 
 def _node_classes_in(module: ModuleType) -> list[type[Any]]:
-    nodes = filter(is_node_class, vars(module).values())
+    nodes = dict.fromkeys(filter(is_node_class, vars(module).values()))
     return [x for x in nodes if x.__module__ == module.__name__]
 
 
-def _cluster_for(node: type[Any]) -> type[Protocol]:
-    from ...spec.lang.nodes.variants import cluster_for  # noqa: PLC0415  # only for node code
+def _clusters_for(node: type[Any]) -> list[type[Protocol]]:
+    from ...spec.lang.nodes.variants import clusters_for  # noqa: PLC0415  # only for node code
 
-    return cluster_for(node)
+    return clusters_for(node)
 
 
-def _implied_clusters_in(module: ModuleType) -> list[type[Protocol]]:
-    """Return the cluster of each variant that has a model, or that no other in the file extends.
-    In a file whose models are all of other clusters, node classes are only helpers."""
-    if not _node_classes_in(module):
+def _is_implied(cluster: type[Protocol]) -> bool:
+    from ...spec.lang.nodes.variants import implying_node  # noqa: PLC0415  # only for node code
+
+    return implying_node(cluster) is not None
+
+
+def _implied_clusters_in(
+    module: ModuleType, written: Sequence[type[Protocol]]
+) -> list[type[Protocol]]:
+    """Return the clusters of each variant that a model names, and of each that no other in the file
+    extends and no ``written`` cluster runs. A class with a contract needs no base."""
+    if not (nodes := _node_classes_in(module)):
         return []
-    from ...spec.lang.nodes.variants import implying_node, variants_in  # noqa: PLC0415  # as above
+    from ...spec.lang.contract.binding import find_declaration  # noqa: PLC0415  # only for node code
+    from ...spec.lang.nodes.variants import implying_node, variants_in  # noqa: PLC0415  # likewise
 
-    variants = variants_in(module)
-    models = [f.model for f in _read_and_validate_models(module, module.__name__)]
-    listed = {implying_node(x.protocol) for x in models}
-    if listed == {None} and not _has_imported_models(module):
-        return []
-    extended = {base for x in variants for base in x.__mro__[1:]}
-    return [_cluster_for(x) for x in variants if x in listed or x not in extended]
+    modelled = [f.model.protocol for f in _read_and_validate_models(module, module.__name__)]
+    listed = {*map(implying_node, modelled)}
+    used = {role for x in (*written, *modelled) for role in roles_of(x)}
+    used.update(base for x in nodes for base in x.__mro__[1:])
+    variants = [x for x in nodes if x in variants_in(module) or find_declaration((x,))]
+    return [y for x in variants if x in listed or x not in used for y in _clusters_for(x)]
 
 
 def _find_monitored_cluster(module: ModuleType, name: str) -> type[Protocol] | None:
@@ -715,10 +740,13 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
     if isinstance(value, type) and issubclass(value, Protocol) and value is not Protocol:
         return value
     if is_node_class(value):
-        return _cluster_for(value)
+        return _clusters_for(value)[0]
     for node in _node_classes_in(module) if value is None else ():
-        if name.endswith(f"{node.__name__}Cluster") and _cluster_for(node).__name__ == name:
-            return _cluster_for(node)
+        if name.endswith(f"{node.__name__}Cluster") and _clusters_for(node)[0].__name__ == name:
+            return _clusters_for(node)[0]
+    for implied in protocols_in(module) if value is None else ():
+        if implied.__name__ == name:
+            return implied
     if value is None and (cluster := _find_monitored_cluster(module, name)):
         return cluster
     if value is not None:

@@ -18,6 +18,7 @@ from .discover import (
     find_unchecked_bases,
     find_written_arguments,
     import_file,
+    protocols_extended_by,
     protocols_in,
     read_models_or_proofs_list,
 )
@@ -68,7 +69,7 @@ def protocols_without_proof(
     extends or refines."""
     protocols = protocols_in(module)
     proved = [found.proof.protocol for found in proofs]
-    used: set[object] = {*proved, *(base for p in (*protocols, *proved) for base in p.__mro__[1:])}
+    used: set[object] = {*proved, *protocols_extended_by([*protocols, *proved])}
     members = (x for p in (*protocols, *proved) for base in p.__mro__ for x in vars(base).values())
     used |= {getattr(x, "__abstract__", None) for x in members}
     return [p for p in protocols if p not in used]

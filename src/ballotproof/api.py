@@ -10,7 +10,7 @@ from dataclasses import replace
 from numbers import Real
 from os import PathLike, fspath
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, get_args
+from typing import TYPE_CHECKING, Any, Literal, cast, get_args
 from warnings import warn
 
 from .spec.lang.errors import BallotproofError, InternalError, UsageError
@@ -129,8 +129,10 @@ def check(
         **SearchOptions(forget_outside=forget_outside, **search_options).search_options(),
     )
     results: list[Result] = []
-    for model in models:
-        is_alone = bool(given) or not results  # otherwise the first has had the stages of all
+    protocols = [getattr(x, "protocol", None) for x in models]
+    for number, model in enumerate(models):
+        # The first model of a cluster has the stages of all.
+        is_alone = bool(given) or protocols[number] not in protocols[:number]
         results.append(_check_model(model, options, is_alone and bool(grow or is_node_class(what))))
         if not results[-1]:
             return results[-1]
@@ -263,10 +265,10 @@ def prove(
     """
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
     from .proving import prove_protocol  # noqa: PLC0415  # keeps the import light
-    from .spec.lang.nodes.variants import as_protocol  # noqa: PLC0415  # likewise
+    from .spec.lang.nodes.variants import clusters_for  # noqa: PLC0415  # likewise
 
     _require_numeric_limits(timeout=timeout)
-    what = as_protocol(what)
+    what, *further = clusters_for(cast("Any", what)) if is_node_class(what) else [what]
     if str(what).endswith(".tla"):
         raise UsageError(f"a TLA+ module is proved by the command; run `ballotproof prove {what}`")
     if not isinstance(what, Model | Proof) and (not is_class(what, Protocol) or what is Protocol):
@@ -276,7 +278,11 @@ def prove(
         )
     names = (properties,) if isinstance(properties, str) else tuple(properties or ())
     try:
-        return prove_protocol(what, network, restarts, timeout, properties=names, strict=strict)
+        first = prove_protocol(what, network, restarts, timeout, properties=names, strict=strict)
+        for x in further if first and not names else ():
+            if not (other := prove_protocol(x, network, restarts, timeout, strict=strict)):
+                return other
+        return first
     except InternalError:
         raise
     except BallotproofError as error:  # the author's error: our traceback would not help
@@ -350,17 +356,19 @@ def _apply_fault_arguments(
 
 def _list_models_of_node(node: Any, given: Mapping[str, Any]) -> list[Any]:
     """Return the quick models of a node class, or its cluster if it has none. Arguments that choose
-    an instance change only the first."""
+    an instance change only the first of each cluster."""
     from .model_check.discovery.discover import FoundModel, own_or_inherited_models  # noqa: PLC0415  # loads the checker
-    from .spec.lang.nodes.variants import cluster_for  # noqa: PLC0415  # likewise
+    from .spec.lang.nodes.variants import clusters_for  # noqa: PLC0415  # likewise
 
-    cluster, listed = cluster_for(node), getattr(sys.modules.get(node.__module__), "MODELS", ())
+    clusters, listed = clusters_for(node), getattr(sys.modules.get(node.__module__), "MODELS", ())
     own = [FoundModel("", x) for x in listed if isinstance(x, Model)]
-    models = [x.model for x in own_or_inherited_models(cluster, "", own) if x.model.sizes]
+    found = (x for cluster in clusters for x in own_or_inherited_models(cluster, "", own))
+    models = [x.model for x in found if x.model.sizes]
     quick = [x for x in models if not x.slow] or models
     if given.keys() & {"sizes", "constants", "quorums"}:
-        quick = [replace(x, name="as given") for x in quick[:1]]
-    return [*quick] or [cluster]
+        firsts = {x.protocol: x for x in reversed(quick)}
+        quick = [replace(firsts[x], name="as given") for x in clusters if x in firsts]
+    return [*quick] or [*clusters]
 
 
 def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:

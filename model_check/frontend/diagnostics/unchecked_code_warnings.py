@@ -105,6 +105,7 @@ def _warn_of_nodes_without_cluster(
     roles = roles_of(protocol)
     classes = [x for x in vars(module).values() if isinstance(x, type)]
     checked = {c for x in classes for y in roles_of(x) or roles for c in y.__mro__}
+    checked.update(y for x in variants_in(module) for y in x.__mro__)
     for x in classes:
         if {*roles} & {*x.__mro__} and x not in checked and x.__module__ == module.__name__:
             name = x.__name__
@@ -138,7 +139,8 @@ def warn_of_unchecked_variants(model: Model) -> Iterator[UnusedCodeWarning]:
     run = {cls for x in protocols for role in roles_of(x) for cls in role.__mro__}
     for x in (x for x in variants_in(module) if x not in run and is_users(x)):
         advice = f"write `protocol={x.__name__}` in a model"
-        yield UnusedCodeWarning(f"no model runs {x.__name__}", class_span(x), advice, urgent=True)
+        message = f"no model runs {x.__name__}, so it gets those of its base"
+        yield UnusedCodeWarning(message, class_span(x), advice, urgent=True)
 
 
 def warn_of_method_errors(model: Model) -> Iterator[UnusedCodeWarning]:

@@ -313,7 +313,8 @@ def import_lines(
             wanted[cluster_for.__module__] = [cluster_for.__name__]
             if node.__name__ not in used:
                 wanted.setdefault(node.__module__, []).append(node.__name__)
-            rebound += ["", f"{name} = cluster_for({node.__name__})"]
+            which = "" if cluster_for(node) is classes[name] else f', "{classes[name].__name__}"'
+            rebound += ["", f"{name} = cluster_for({node.__name__}{which})"]
         else:
             wanted.setdefault(homes[name], []).append(name)
     lines = []

@@ -2,47 +2,59 @@
 
 ``class Eager(Raft)`` is a whole variant. Its *implied cluster* is what its author would otherwise
 write, ``class EagerCluster(RaftCluster, Cluster[Eager])``, so no tool can tell the two forms apart.
+If the base has further clusters, the variant gets a further implied cluster for each.
 """
 
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator, Sequence
 from types import ModuleType
 from typing import Any
 
 from ..cluster import cluster_of
 from ..contract.binding import find_declaration
 from ..diagnostics import Diagnostic
+from ..lemmas import lemmas_of
+from ..model import Holds, Model
 from ..node import Node
+from ..proof import Proof
 from ..source import annotated_names, class_span, place_class_at
 from .description import is_layer, is_node_class, roles_of
 
-__all__ = ["advise_on_missing_base", "as_protocol", "cluster_for", "implying_node", "variants_in"]
+__all__ = [
+    "advise_on_missing_base",
+    "cluster_for",
+    "clusters_for",
+    "implying_node",
+    "variants_in",
+]
 
-_IMPLIED: dict[type[Any], type[Any]] = {}
-"""The implied cluster of each node class for which one was needed."""
+_IMPLIED: dict[type[Any], list[type[Any]]] = {}
+"""The implied clusters of each node class for which one was needed."""
 
 
-def as_protocol(given: Any) -> Any:
-    """Return the cluster of a node class, and anything else as it is. **Errors** BP150."""
-    return cluster_for(given) if is_node_class(given) else given
+def cluster_for(node: type[Any], name: str | None = None) -> type[Any]:
+    """Return the first of :func:`clusters_for`, or the one with this name."""
+    clusters = clusters_for(node)
+    return next((x for x in clusters if x.__name__ == name), clusters[0])
 
 
-def cluster_for(node: type[Any]) -> type[Any]:
-    """Return the cluster that the file of a node class has for it, or else the implied one.
+def clusters_for(node: type[Any]) -> list[type[Any]]:
+    """Return the cluster that the file of a node class has for it, or else the implied ones.
 
     **Errors** BP150 if it has no contract, and no cluster has properties for it or for a base.
     """
     if node not in _IMPLIED:
         if (written := _find_own_cluster(node)) is not None:
-            return written
-        _IMPLIED[node] = _imply_cluster(node)
+            return [written]
+        _IMPLIED[node] = [*_imply_clusters(node)]
     return _IMPLIED[node]
 
 
 def implying_node(cluster: object) -> type[Any] | None:
     """Return the node class of an implied cluster, and None for anything else."""
-    return next((x for x in roles_of(cluster) if _IMPLIED.get(x) is cluster), None)
+    return next((x for x in roles_of(cluster) if cluster in _IMPLIED.get(x, ())), None)
 
 
 def variants_in(module: ModuleType) -> list[type[Any]]:
@@ -64,24 +76,64 @@ def advise_on_missing_base(cluster: type[Any]) -> str | None:
 
 
 def _find_own_cluster(node: type[Any]) -> type[Any] | None:
-    """Return the first cluster of a node class in its file, preferring one that has a model."""
+    return next(iter(_list_own_clusters(node)), None)
+
+
+def _list_in_file_of(node: type[Any], name: str) -> Sequence[Any]:
+    listed = getattr(sys.modules.get(node.__module__), "__dict__", {}).get(name)
+    return listed if isinstance(listed, list | tuple) else ()
+
+
+def _list_own_clusters(node: type[Any]) -> list[type[Any]]:
+    """Return the clusters of a node class in its file, first those that have a model."""
     names = getattr(sys.modules.get(node.__module__), "__dict__", {})
-    models = names.get("MODELS")
-    listed = models if isinstance(models, list | tuple) else ()
-    candidates = [*(getattr(x, "protocol", None) for x in listed), *names.values()]
-    return next((x for x in candidates if node in roles_of(x) and not is_layer(x)), None)
+    listed = (getattr(x, "protocol", None) for x in _list_in_file_of(node, "MODELS"))
+    found: list[Any] = [x for x in (*listed, *names.values()) if node in roles_of(x)]
+    return [x for x in dict.fromkeys(found) if not is_layer(x)]
+
+
+def _list_further_clusters(base: type[Any]) -> list[type[Any]]:
+    """Return the clusters, after the first, whose properties a node class is meant to have. The
+    others show a bug, serve a proof, or only lend their members."""
+    own, found = _list_own_clusters(base), list[type[Any]]()
+    if own and implying_node(own[0]) is base:
+        own = [*dict.fromkeys([*own, *_IMPLIED[base]])]
+    models = [x for x in _list_in_file_of(base, "MODELS") if isinstance(x, Model)]
+    proofs = [x for x in _list_in_file_of(base, "PROOFS") if isinstance(x, Proof)]
+    aids = {*filter(lemmas_of, own), *(x.protocol for x in proofs if x.protocol is not x.of)}
+    own = [x for x in own if x not in aids or any(y.protocol is x for y in models)]
+    for cluster in (x for x in own if x is not _find_own_cluster(base)):
+        if expected := [x.expect for x in models if x.protocol is cluster]:
+            is_meant = any(isinstance(x, Holds | None) for x in expected)
+        else:
+            is_meant = not any(cluster in x.__mro__[1:] for x in own)
+        if is_meant:
+            found.append(cluster)
+    return found
 
 
 def _list_base_clusters(node: type[Any]) -> list[type[Any]]:
-    """Return the clusters of a node's bases, without those that another of them extends."""
+    """Return the first cluster of each base of a node, without those that another one extends."""
     bases = filter(is_node_class, node.__mro__[1:])
-    found = [*filter(None, map(_find_own_cluster, bases))]
-    return [x for x in found if not any(x in other.__mro__[1:] for other in found)]
+    return _drop_extended([*filter(None, map(_find_own_cluster, bases))])
 
 
-def _imply_cluster(node: type[Any]) -> type[Any]:
-    name = f"{node.__name__}Cluster"
-    if not (bases := _list_base_clusters(node)) and find_declaration((node,)) is None:
+def _drop_extended(clusters: Sequence[type[Any]]) -> list[type[Any]]:
+    return [x for x in dict.fromkeys(clusters) if not any(x in y.__mro__[1:] for y in clusters)]
+
+
+def _imply_clusters(node: type[Any]) -> Iterator[type[Any]]:
+    firsts = _list_base_clusters(node)
+    yield _imply_cluster(node, firsts, f"{node.__name__}Cluster")
+    for base in filter(is_node_class, node.__mro__[1:]):
+        if (first := _find_own_cluster(base)) in firsts:
+            for further in _list_further_clusters(base):
+                bases = _drop_extended([further if x is first else x for x in firsts])
+                yield _imply_cluster(node, bases, node.__name__ + further.__name__)
+
+
+def _imply_cluster(node: type[Any], bases: Sequence[type[Any]], name: str) -> type[Any]:
+    if not bases and find_declaration((node,)) is None:
         advice = f"add `class {name}(Cluster[{node.__name__}]):` with an `@invariant`"
         if any(hasattr(x, "__kind__") for x in vars(node).values()):
             advice = f"move its properties to `class {name}(Cluster[{node.__name__}]):`"
@@ -93,7 +145,9 @@ def _imply_cluster(node: type[Any]) -> type[Any]:
             problem="has no properties to check",
             advice=advice,
         )
-    while any(x.__name__ == name for base in bases for x in base.__mro__):
+    taken = {x.__name__ for base in bases for x in base.__mro__}
+    taken.update(getattr(sys.modules.get(node.__module__), "__dict__", ()))
+    while name in taken:
         name = f"My{name}"  # as for `class Raft(raft.Raft)`: a written proof names both clusters
     inherited = (x for base in bases for x in roles_of(base))
     roles = [*dict.fromkeys(node if issubclass(node, x) else x for x in inherited)] or [node]

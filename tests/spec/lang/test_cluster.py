@@ -149,9 +149,11 @@ def test_a_verdict_names_what_the_cluster_excludes(cluster, said, tmp_path):
     assert said in " ".join(run_here(["check", "fewer.py"], tmp_path)[1].split())
 
 
-def test_a_variant_without_a_cluster_gets_a_warning(tmp_path):
-    (tmp_path / "alone.py").write_text(text("pass") + "class Fast(N): pass\n", "utf-8")
-    assert "no cluster checks Fast" in run_here(["check", "alone.py"], tmp_path)[1]
+def test_a_variant_without_a_cluster_gets_that_of_its_base(tmp_path):
+    source = text("k: int = 0", "n.k < 1") + "class Fast(N): k: int = 1\n"
+    (tmp_path / "alone.py").write_text(source, "utf-8")
+    code, said = run_here(["check", "alone.py"], tmp_path)
+    assert (code, "FastCluster/m: fine violated" in said) == (12, True), said
 
 
 def test_a_counterexample_with_bytes_is_replayed(tmp_path):
