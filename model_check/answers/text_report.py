@@ -601,9 +601,17 @@ def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
 
 
 def format_run_summary_line(
+    results: Sequence[ModelResult], code: ExitCode, paint: Colouriser, warnings: int = 0
+) -> str:
+    """Format the last line of a run over several models, which has so many ``warnings``."""
+    is_pass = code in (ExitCode.HOLDS, ExitCode.VACUOUS)
+    counted = f"; {pluralise(warnings, 'warning')}" if warnings and is_pass else ""
+    return _format_counts_of_results(results, code, paint) + (counted and paint("open", counted))
+
+
+def _format_counts_of_results(
     results: Sequence[ModelResult], code: ExitCode, paint: Colouriser
 ) -> str:
-    """Format the last line of a run over several models."""
     good = sum(not r.needs_attention for r in results)
     if good == len(results) and code is ExitCode.INTERRUPTED:
         return paint("open", f"{good} passed, and then the check was interrupted (exit code 130)")

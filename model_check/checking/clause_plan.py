@@ -2,20 +2,35 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
 from ...spec.lang.contract.binding import bind_contract, find_declaration
-from ...spec.lang.contract.monitoring import INVARIANTS, monitored, why_not_monitored
+from ...spec.lang.contract.monitoring import (
+    INVARIANTS,
+    find_agreement,
+    list_other_requests,
+    monitored,
+    why_not_monitored,
+)
 from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.values import Sort, SubsetOf
+from ..explore.system import UnusedCodeWarning
 from ..frontend.read import read
 from ..ir.sorts import sort_name_of_class
 from .data_independence import takes_only_from_requests
 
-__all__ = ["SHARE_OF_EFFORT", "ClausePlan", "monitor_model", "plan_clauses"]
+__all__ = [
+    "SHARE_OF_EFFORT",
+    "ClausePlan",
+    "describe_comparison",
+    "monitor_model",
+    "plan_clauses",
+    "warn_of_missing_data",
+]
 
 SHARE_OF_EFFORT = 0.2
 """A wrong order needs no rival leaders, so it shows in far fewer runs than a disagreement. An
@@ -40,15 +55,48 @@ def plan_clauses(model: Model) -> ClausePlan:
     return ClausePlan(evident, tuple(x for x in reasons if x not in left_out), left_out)
 
 
-def monitor_model(model: Model, clauses: tuple[str, ...]) -> Model:
+def monitor_model(model: Model, clauses: tuple[str, ...], *, is_exact: bool = False) -> Model:
     """Return the same instance of the monitored cluster, which checks only these clauses."""
-    names, cluster = tuple(INVARIANTS[x] for x in clauses), monitored(model.protocol, clauses)  # type: ignore[arg-type]  # a class is hashable
+    names = tuple(INVARIANTS[x] for x in clauses)
+    cluster = monitored(model.protocol, clauses, is_exact=is_exact)
     return replace(model, protocol=cluster, properties=names, expect=None, fairness=())
 
 
+def describe_comparison(cluster: type) -> Iterator[str]:
+    """Yield the line that says what a generated invariant of agreement compares."""
+    binding = bind_contract(roles_of(cluster))
+    if binding is not None and (name := find_agreement(cluster, binding)):
+        data, index = binding.data, binding.entry_index
+        said = f"{name} compares {' and '.join(map(binding.name_in_output, data.compared))}"
+        said += f" at each {binding.name_in_output(index)}" if index else ""
+        left_out = " or ".join(map(binding.name_in_request, (*data.missing, *data.excused)))
+        yield said + (f", but not {left_out}" if left_out else "")
+
+
+def warn_of_missing_data(cluster: type) -> Iterator[UnusedCodeWarning]:
+    """Warn of the data of a request for which the contract has no place in the output."""
+    binding = bind_contract(roles_of(cluster))
+    if binding is None or not binding.data.missing:
+        return
+    if any(map(binding.contract.promises, ("agreement", "validity"))):
+        known = tuple(".".join(x.target) for x in binding.data.parts)
+        yield UnusedCodeWarning(
+            f"the contract does not compare "
+            f"{' or '.join(map(binding.name_in_request, binding.data.missing))}, since it cannot "
+            f"tell where {binding.name_in_output(())} has that",
+            binding.declaration.place,
+            f"name each part of the command in the output; `command={known}` leaves it out",
+            urgent=True,
+        )
+
+
 def _is_data_independent(model: Model) -> bool:
+    """Whether every command comes from a request, and only that of the contract has one. The parts
+    of a longer command might come from different requests."""
     binding = bind_contract(roles_of(model.protocol))
-    kind = binding and binding.command_type
+    if binding is None or binding.data.parts[1:] or list_other_requests(model.protocol, binding):
+        return False
+    kind = binding.data.parts[0].kind
     if not is_class(kind, Sort) or issubclass(kind, SubsetOf):
         return False
     try:

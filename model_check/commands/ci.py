@@ -218,7 +218,9 @@ def print_failures_and_summary(entries: Sequence[ReportEntry], *, details: bool)
             click.echo(f"\n{entry.text}")
     cached = sum(e.known for e in entries)
     said = f"{len(entries) - len(wrong)} passed" + f", {len(wrong)} failed" * bool(wrong)
-    click.echo(f"\n{said}" + f" ({cached} cached)" * bool(cached))
+    said += f" ({cached} cached)" * bool(cached)
+    warnings = len({(e.at.file, x) for e in entries for x in e.warnings})
+    click.echo(f"\n{said}" + f"; {pluralise(warnings, 'warning')}" * bool(warnings and not wrong))
     for why, many in Counter(e.headline for e in entries if e.unearned and not e.code).items():
         click.echo(f"but in {many} of them {why}")
 
@@ -341,7 +343,10 @@ def describe_static_warnings(found: FoundModel | FoundProof) -> Iterator[str]:
         from ..runs.vacuity import warn_of_unchecked_parts  # noqa: PLC0415  # for proofs only
 
         warnings = warn_of_unchecked_parts(found)
-    return (repr(replace(x, place=None)) for x in warnings)
+    from ..runs.inventory.coverage import take_inventory  # noqa: PLC0415  # TLA+ does not need it
+
+    uncovered = take_inventory([found]).list_uncovered()
+    return (repr(replace(x, place=None)) for x in (*warnings, *uncovered))
 
 
 def unchecked_protocol_entry(

@@ -29,6 +29,7 @@ __all__ = [
     "echo_utf8",
     "echo_wrapped",
     "print_count_of_skipped_slow",
+    "print_count_of_warnings",
     "print_error",
     "print_warnings",
 ]
@@ -42,6 +43,12 @@ def print_warnings(warnings: Iterable[UnusedCodeWarning]) -> None:
     """Print warnings on stderr."""
     for warning in warnings:
         click.echo("\n".join(format_warning(warning)), err=True)
+
+
+def print_count_of_warnings(code: int, count: int) -> None:
+    """End the report of a single pass, whose warnings may have scrolled away."""
+    if count and code in (ExitCode.HOLDS, ExitCode.VACUOUS):
+        echo_lines(pluralise(count, "warning"))
 
 
 def print_count_of_skipped_slow(number: int, what: str) -> None:

@@ -15,6 +15,7 @@ from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
 from ..discovery.discover import FoundProof, find_proofs, import_target_module, shipped_proofs
 from ..discovery.file_listing import protocols_without_proof
+from ..discovery.selection import list_whole_files, with_selections
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
 from ..explore.system import UnusedCodeWarning
 from ..induction.obligations.proof_obligations import refinement_premise_names
@@ -115,15 +116,17 @@ def select_proofs_skipping_slow(
     targets: Sequence[str], *, slow: bool, lookup: Lookup = find_proofs
 ) -> tuple[list[FoundProof], int]:
     """Return the named proofs and the number of slow ones omitted. Unless ``slow`` is set, a slow
-    proof is omitted if its target also names quick ones. **Errors** UsageError."""
+    proof is omitted if its target also names quick ones. The verdict on the first proof of a file
+    answers for what that file leaves out. **Errors** UsageError."""
     if not targets:
         return find_target_proofs(targets, slow=slow), 0
     taken: list[FoundProof] = []
     named: list[FoundProof] = []
-    for found in _resolve_proof_targets(lookup, targets):
+    resolved = resolve_targets(lookup, targets)
+    for found in resolved.values():
         taken += [f for f in found if slow or not f.proof.slow] or found
         named += found
-    chosen = deduplicate_proofs(taken)
+    chosen = with_selections(deduplicate_proofs(taken), list_whole_files(resolved), named)
     return chosen, len(deduplicate_proofs(named)) - len(chosen)
 
 

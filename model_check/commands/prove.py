@@ -47,6 +47,7 @@ from .common import (
     echo_lines,
     echo_wrapped,
     print_count_of_skipped_slow,
+    print_count_of_warnings,
     print_warnings,
 )
 from .envelope import INVOCATION
@@ -98,6 +99,7 @@ def run_prove(options: Options) -> int:
     paint = colouriser_for(sys.stdout)
     attempts: list[ProofAttempt[ProofResult]] = []
     answers: list[ProofJson] = []
+    warnings: set[object] = set()
 
     def prove_and_print(one: FoundProof) -> ProofAnswer:
         start = starts.starting_proof_for(one)
@@ -120,6 +122,7 @@ def run_prove(options: Options) -> int:
             ):
                 echo_lines(line)
             print_warnings(answer.warnings)
+            warnings.update(answer.warnings)
         return answer
 
     for a in run_on_each_proof_catching_errors(
@@ -152,6 +155,7 @@ def run_prove(options: Options) -> int:
         echo_lines(["", *(table if has_figures else ()), summary])
     if not options.json:
         print_count_of_skipped_slow(slow, "proof")
+        print_count_of_warnings(code, len(warnings))
     return int(code)
 
 

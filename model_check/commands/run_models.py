@@ -82,6 +82,7 @@ from .common import (
     echo_lines,
     echo_utf8,
     print_count_of_skipped_slow,
+    print_count_of_warnings,
     print_warnings,
 )
 from .envelope import INVOCATION
@@ -131,6 +132,7 @@ def select_python_models(
     With ``skips_tla``, there is a warning for a folder that has TLA+ modules.
     """
     from ..discovery.discover import find_models, shipped_models  # noqa: PLC0415  # TLA+ does not need it
+    from ..discovery.selection import list_whole_files, with_selections  # noqa: PLC0415  # likewise
     from .targets import resolve_targets  # noqa: PLC0415  # likewise
 
     if not options.targets:
@@ -143,7 +145,8 @@ def select_python_models(
 
     chosen: dict[tuple[str, str, type], FoundModel] = {}
     left_out: set[tuple[str, str, type]] = set()
-    for target, found in resolve_targets(find_models, options.targets, skips_tla=skips_tla).items():
+    resolved = resolve_targets(find_models, options.targets, skips_tla=skips_tla)
+    for target, found in resolved.items():
         quick = [f for f in found if not f.model.slow]
         named = [f for f in found if target.lower() in (f.model.name.lower(), f.slug, f.identity)]
         taken = found if options.every_model or named or not quick else quick
@@ -154,6 +157,8 @@ def select_python_models(
         replace(f, module=f.source) if alike[f.identity, f.model.name] > 1 else f
         for f in chosen.values()
     ]
+    every = [f for found in resolved.values() for f in found]
+    models = with_selections(models, list_whole_files(resolved), every)
     return models, len(left_out - chosen.keys())
 
 
@@ -388,6 +393,7 @@ class ModelCommandRunner:
             echo_lines(f"not graded until that stage passes: {', '.join(ungraded)}")
         if alone and not self.options.json:
             print_count_of_skipped_slow(left_out, "model")
+            print_count_of_warnings(code, self.count_warnings())
         elif not self.options.json:
             self.print_summary(code, left_out)
         self.write_counterexample_outputs(results)  # last, since a write may fail
@@ -548,10 +554,17 @@ class ModelCommandRunner:
     def print_warnings_once(self, result: ModelResult, verdict: Verdict) -> None:
         """Print the new warnings of a result that takes one line. A shipped model may be small on
         purpose, so among several it gets only the urgent ones."""
-        every = self.models.count == 1 or not is_shipped_model(result.found.model)
-        new = [x for x in warnings_of(verdict) if (every or x.urgent) and repr(x) not in self._said]
+        new = [x for x in self.list_warnings(result, verdict) if repr(x) not in self._said]
         self._said.update(map(repr, new))
         print_warnings(new)
+
+    def list_warnings(self, result: ModelResult, verdict: Verdict) -> list[UnusedCodeWarning]:
+        every = self.models.count == 1 or not is_shipped_model(result.found.model)
+        return [x for x in warnings_of(verdict) if every or x.urgent]
+
+    def count_warnings(self) -> int:
+        each = (self.list_warnings(x, x.outcome.verdict) for x in self.models.results if x.outcome)
+        return len({(x.message, x.place) for warnings in each for x in warnings})
 
     def measure_line_coverage(self, found: FoundModel | DiscoveredTlaModel) -> list[str]:
         deadline = self.models.deadline
@@ -577,13 +590,21 @@ class ModelCommandRunner:
             if not (code or self.options.quiet) and (summary := summarise_results(results)):
                 prove = join_words(["ballotproof", "prove", results[0].found.module])
                 echo_lines(["", *wrap_with_hanging_indent(summary, "", "", width())])
+                self.print_changes(results[0])
                 echo_lines(f"To cover every size, run `{prove}`.")
             if not (code or self.options.quiet):
                 self.print_costs()
-            echo_lines(format_run_summary_line(results, code, self.paint))
+            echo_lines(format_run_summary_line(results, code, self.paint, self.count_warnings()))
         if left_out:
             them = "it" if left_out == 1 else "them"
             echo_lines(f"{pluralise(left_out, 'slow model')} left out; --all checks {them} too")
+
+    def print_changes(self, result: ModelResult) -> None:
+        from ..runs.inventory.changes import describe_changes  # noqa: PLC0415  # TLA+ does not need it
+
+        if isinstance(model := result.found.model, Model):
+            for sentence in describe_changes(model.protocol):
+                echo_lines(wrap_with_hanging_indent(sentence, "", "", width()))
 
     def print_costs(self) -> None:
         """Print the table of costs of the last stage of the lab that has passed with one."""

@@ -23,13 +23,13 @@ import re
 import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from difflib import get_close_matches
 from functools import partial
 from itertools import product
 from pathlib import Path
 from types import ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -68,6 +68,7 @@ __all__ = [
     "FoundModel",
     "FoundProof",
     "NoProofsError",
+    "Selection",
     "example_modules",
     "find_models",
     "find_proofs",
@@ -100,6 +101,15 @@ ON_REQUEST = "broken.deployed"
 """A package with many slow models, which is loaded only when a target names it in full."""
 
 
+class Selection(NamedTuple):
+    """What a command takes, if it is given a whole file; see :mod:`.selection`."""
+
+    file: str
+    module: ModuleType
+    subjects: tuple[Model | Proof, ...]
+    reported: tuple[type, ...]
+
+
 @dataclass(frozen=True, slots=True)
 class FoundModel:
     """A model with its origin: ``paxos.single_decree``, or the file as it was given."""
@@ -110,6 +120,7 @@ class FoundModel:
     """Warnings about the TLA+ module that it was imported from."""
     is_chosen: bool = False
     """Whether no file lists the model for this protocol."""
+    selection: Selection | None = field(default=None, compare=False, repr=False)
 
     @property
     def slug(self) -> str:
@@ -205,6 +216,7 @@ class FoundProof:
     """The lines of that module with a part that none of these states has executed."""
     module_warnings: tuple[str, ...] = ()
     """Warnings about the TLA+ module that it was imported from."""
+    selection: Selection | None = field(default=None, compare=False, repr=False)
 
     @property
     def identity(self) -> str:
@@ -497,7 +509,8 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     protocols = protocols_in(module)
     if name is not None:
         protocol = _find_protocol_class(module, name, place)
-        if is_node_class(node := getattr(module, name, None)) and _clusters_for(node)[1:]:
+        node: Any = getattr(module, name, None)
+        if is_node_class(node) and _clusters_for(node)[1:]:
             each = (own_or_inherited_models(x, shown, models) for x in _clusters_for(node))
             return [replace(f, module=f.source) for found in each for f in found]
         named = own_or_inherited_models(protocol, shown, models)

@@ -22,6 +22,7 @@ from .discover import (
     protocols_in,
     read_models_or_proofs_list,
 )
+from .selection import list_whole_files, with_selections
 
 __all__ = [
     "definition_line_of",
@@ -39,7 +40,11 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     has_proofs = read_models_or_proofs_list(module, "PROOFS")
     proofs = find_proofs(str(file), keep_imported=True) if has_proofs else []
     proofs = proofs or find_written_arguments(module, str(file))
-    return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
+    models = find_models(str(file)) if hasattr(module, "MODELS") or not proofs else []
+    files = list_whole_files({str(file): models or proofs})
+    if models:
+        return [*with_selections(models, files, [*models, *proofs]), *proofs]
+    return [*with_selections(proofs, files, proofs, protocols_without_proof(module, proofs))]
 
 
 def describe_unlisted_protocols(file: Path) -> list[str]:

@@ -13,6 +13,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.errors import BallotproofError, InternalError
+from ...spec.lang.model import Model
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.stages import StageStatus, format_stages
 from ..answers.text_report import ModelResult, format_warning
@@ -20,10 +21,10 @@ from ..answers.verdict import ExitCode, Holds, TimeLimitError, violations_of, wo
 from ..explore.search import Report, SearchProgress
 from ..explore.system import UntestedChange
 from ..support.stage_status import showing_stages
-from .models import ModelRun
+from .models import ModelRun, is_shipped_model
 from .options import Options
 from .plans.check import CHECK, CONTRACT, MODELS_ONLY, SAMPLING, STAGES, WRITTEN
-from .plans.judge import Judgement, describe_stage, judge
+from .plans.judge import Inventory, Judgement, describe_stage, judge
 from .plans.runner import Runner
 from .plans.stage import CutShort, Established, NotApplicable, Passed, Record
 from .stages.written_models import WrittenModels
@@ -106,7 +107,7 @@ class ModelPlans:
                 if self._is_stopped and not runner.is_stopped:
                     runner.interrupt()
                 runner.run()
-        self.code = worst_exit_code([self._conclude(x, runner) for _, x, runner in self._runs])
+        self.code = worst_exit_code([self._conclude(*x) for x in self._runs])
         pairs = (zip(x.written, x.results, strict=False) for x, *_ in self._runs)
         results = {id(model): result for each in pairs for model, result in each}
         self.models.results[:] = [results[id(x)] for x in found if id(x) in results] + self.failures
@@ -157,8 +158,26 @@ class ModelPlans:
         self._runs.append((written, subject, runner))
         return runner
 
-    def _conclude(self, subject: Subject | None, runner: Runner) -> ExitCode:
-        judgement = judge(runner.records, strict=self.models.options.strict)
+    def _take_inventory(self, written: WrittenModels) -> Inventory | None:
+        options = self.models.options
+        found = [x for x in written.written if type(getattr(x, "model", None)) is Model]
+        found = [x for x in found if not is_shipped_model(x.model) or x.selection]
+        if self.models.method != "check" or options.run is not None or not found:
+            return None
+        if any(x.outcome is None for x in written.results):
+            return None  # its classes may be malformed
+        from .inventory.coverage import take_inventory  # noqa: PLC0415  # only for a user's protocol
+
+        inventory = take_inventory(found, has_all_properties=not options.selected_properties)
+        if self._key_of(found[0]) is None:  # its plan has no stage for the contract
+            return inventory._replace(covered=inventory.covered | {"order", "validity"})
+        return inventory
+
+    def _conclude(
+        self, written: WrittenModels, subject: Subject | None, runner: Runner
+    ) -> ExitCode:
+        strict = self.models.options.strict
+        judgement = judge(runner.records, strict=strict, inventory=self._take_inventory(written))
         try:
             failures = [x.value() for x in judgement.faults if x.value is not None]
         except KeyboardInterrupt:  # while plain Python repeats a run
@@ -167,6 +186,9 @@ class ModelPlans:
         self.failures += failures
         if subject is not None:
             self._annotate(subject, failures, runner.records, judgement)
+        elif judgement.warnings and written.results:
+            self.closing_lines += [line for x in judgement.warnings for line in format_warning(x)]
+            _add_warnings(written.results[0], judgement)
         return worst_exit_code([judgement.code, *(x.code for x in failures)])
 
     def _annotate(
@@ -190,8 +212,6 @@ class ModelPlans:
         if not subject.results or (first := subject.results[0]).outcome is None:
             return
         verdict, remarks = first.outcome.verdict, first.outcome.verdict.evidence.remarks
-        if judgement.code is ExitCode.VACUOUS and warnings:
-            first.outcome = replace(first.outcome, code=judgement.code)
         if warnings or not violations_of(verdict):
             ran = [x for x in stages if x.status is not StageStatus.NOT_RUN and x.name != WRITTEN]
             remarks = replace(remarks, notes=(*remarks.notes, *format_stages([*ran, *not_run])))
@@ -199,8 +219,15 @@ class ModelPlans:
             remarks = replace(remarks, caveat="the change is untested")
         if isinstance(sampled := named[STAGES.index(SAMPLING)].outcome, Passed):
             remarks = replace(remarks, sampled=sampled.value)
-        if not isinstance(verdict, Holds):
-            warnings = tuple(replace(x, urgent=True) for x in warnings)
-        first.amend(
-            remarks=remarks, warnings=(*verdict.evidence.warnings, *warnings), stages=stages
-        )
+        first.amend(remarks=remarks, stages=stages)
+        _add_warnings(first, judgement)
+
+
+def _add_warnings(result: ModelResult, judgement: Judgement) -> None:
+    if result.outcome is None or not (warnings := judgement.warnings):
+        return
+    if judgement.code is ExitCode.VACUOUS:
+        result.outcome = replace(result.outcome, code=judgement.code)
+    if not isinstance(verdict := result.outcome.verdict, Holds):
+        warnings = tuple(replace(x, urgent=True) for x in warnings)
+    result.amend(warnings=(*verdict.evidence.warnings, *warnings))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, TypeVarTuple
 
-from .contract.binding import bind_contract
+from .contract.binding import bind_contract, is_agreement_misnamed
 from .diagnostics import Diagnostic
 from .node import HANDLERS, Node
 from .nodes.description import description_of, is_cluster, is_in_cluster_model, roles_of
@@ -128,7 +128,8 @@ def _apply_contract(cluster: type[Any]) -> None:
         return
     contract = binding.contract
     restrict(cluster, conditions=[f"the contract drops {x}" for x in contract.dropped])
-    if contract.agreement is None or not contract.promises("agreement"):
+    is_stated = contract.agreement is not None and not is_agreement_misnamed(cluster, contract)
+    if not (is_stated and contract.promises("agreement")):
         from .contract.monitoring import add_agreement  # noqa: PLC0415  # it imports this module
 
         add_agreement(cluster, binding)

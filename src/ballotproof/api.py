@@ -10,7 +10,7 @@ from dataclasses import replace
 from numbers import Real
 from os import PathLike, fspath
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, cast, get_args
+from typing import TYPE_CHECKING, Any, Literal, get_args
 from warnings import warn
 
 from .spec.lang.errors import BallotproofError, InternalError, UsageError
@@ -268,7 +268,8 @@ def prove(
     from .spec.lang.nodes.variants import clusters_for  # noqa: PLC0415  # likewise
 
     _require_numeric_limits(timeout=timeout)
-    what, *further = clusters_for(cast("Any", what)) if is_node_class(what) else [what]
+    given: Any = what
+    what, *further = clusters_for(given) if is_node_class(given) else [given]
     if str(what).endswith(".tla"):
         raise UsageError(f"a TLA+ module is proved by the command; run `ballotproof prove {what}`")
     if not isinstance(what, Model | Proof) and (not is_class(what, Protocol) or what is Protocol):

@@ -20,7 +20,6 @@ from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import (
     description_of,
     is_cluster,
-    is_layer,
     is_node_class,
     roles_of,
 )
@@ -64,7 +63,6 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[UnusedCodeWa
     modules = {class_ast(c)[0]: sys.modules[c.__module__] for c in classes}
     for file, module in sorted(modules.items()):
         yield from _warn_of_stray_decorators(file, module)
-        yield from _warn_of_nodes_without_cluster(protocol, module)
     yield from _warn_of_overrides_changing_decorator(classes)
     yield from _warn_of_unlisted_requests(protocol)
     if lacks_agreement(protocol):
@@ -94,28 +92,6 @@ def _warn_of_unlisted_requests(protocol: type[Protocol]) -> Iterator[UnusedCodeW
             f"define requests() in {protocol.__name__} too, and include it",
             urgent=True,
         )
-
-
-def _warn_of_nodes_without_cluster(
-    protocol: type[Protocol], module: ModuleType
-) -> Iterator[UnusedCodeWarning]:
-    """Warn of variants of a cluster's node class that ``run`` would take, and nothing checks."""
-    if any(implying_node(x) and x.__module__ == module.__name__ for x in protocol.__mro__):
-        return  # each variant of that file has an implied cluster
-    roles = roles_of(protocol)
-    classes = [x for x in vars(module).values() if isinstance(x, type)]
-    checked = {c for x in classes for y in roles_of(x) or roles for c in y.__mro__}
-    checked.update(y for x in variants_in(module) for y in x.__mro__)
-    for x in classes:
-        if {*roles} & {*x.__mro__} and x not in checked and x.__module__ == module.__name__:
-            name = x.__name__
-            listed = ", ".join(name if y in x.__mro__ else y.__name__ for y in roles)
-            advice = f"add `class {name}Cluster({protocol.__name__}, Cluster[{listed}]): ...`"
-            if protocol.__module__ == module.__name__ and not any(
-                map(is_layer, protocol.__bases__)
-            ):
-                advice = f"add `Cluster[{listed}]` as the last base of {protocol.__name__}"
-            yield UnusedCodeWarning(f"no cluster checks {name}", class_span(x), advice, urgent=True)
 
 
 def warn_of_unchecked_variants(model: Model) -> Iterator[UnusedCodeWarning]:

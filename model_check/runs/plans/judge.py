@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ....spec.lang.errors import BallotproofError
@@ -41,9 +41,25 @@ class Judgement(NamedTuple):
     warnings: tuple[UnusedCodeWarning, ...]
 
 
-def judge(records: Sequence[Record], *, strict: bool = False) -> Judgement:
+class Inventory(NamedTuple):
+    """What the user wrote: the warning for each item, by its key, and the keys that the command's
+    models and proofs have ``covered``. See :mod:`..inventory`."""
+
+    items: Mapping[object, UnusedCodeWarning] = {}
+    covered: frozenset[object] = frozenset()
+
+    def list_uncovered(self, records: Sequence[Record] = ()) -> list[UnusedCodeWarning]:
+        """Return the warnings for the items that none of these stages has covered either."""
+        covered = self.covered.union(*(x.items for x in records))
+        return [warning for key, warning in self.items.items() if key not in covered]
+
+
+def judge(
+    records: Sequence[Record], *, strict: bool = False, inventory: Inventory | None = None
+) -> Judgement:
     """Return the verdict. It is a pass only if some stage has established the claim, and none has
-    found a fault, crashed or been interrupted. With ``strict``, there must be no warning either."""
+    found a fault, crashed or been interrupted. A pass warns of each item of the ``inventory`` that
+    nothing has covered. With ``strict``, there must be no warning."""
     outcomes, faults, codes = [x.outcome for x in records], list[Refuted](), list[ExitCode]()
     for outcome in outcomes:
         if isinstance(outcome, Refuted):
@@ -59,6 +75,8 @@ def judge(records: Sequence[Record], *, strict: bool = False) -> Judgement:
         open_codes = [x.code for x in outcomes if isinstance(x, Open)]
         codes.append(worst_exit_code([*codes, *open_codes]) or ExitCode.INCONCLUSIVE)
     warnings = tuple(dict.fromkeys(x for record in records for x in _list_warnings(record)))
+    if inventory and worst_exit_code(codes) in (ExitCode.HOLDS, ExitCode.VACUOUS):
+        warnings = tuple(dict.fromkeys([*inventory.list_uncovered(records), *warnings]))
     if strict and warnings:
         codes.append(ExitCode.VACUOUS)
     return Judgement(worst_exit_code(codes), tuple(faults), warnings)

@@ -15,10 +15,10 @@ MAJORITIES = "trying the base's lemmas for majorities"
 
 _stage = partial(Stage, grace_s=GRACE_S)
 
-PROOF = "proof"
+PROOF, CONTRACT = "proof", "contract"
 PROVE = (
     Stage(PROOF, in_file("proof"), grace_s=None),
-    Stage("contract", in_file("contract_proof"), grace_s=None),
+    Stage(CONTRACT, in_file("contract_proof"), grace_s=None),
     Stage("vacuity", in_file("proof", "look_for_vacuity"), grace_s=None, always=True),
     Stage("explanation", in_file("proof", "explain"), always=True, is_optional=True),
     Stage("certificate", in_file("proof", "certify"), grace_s=None, always=True),

@@ -107,13 +107,15 @@ def conclude(code: ExitCode, value: object, reason: str) -> Outcome:
 
 
 class Record(NamedTuple):
-    """How a stage has ended. ``covered`` has a line for each thing that it has checked."""
+    """How a stage has ended. ``covered`` has a line for each thing that it has checked, and
+    ``items`` the keys of those in the inventory."""
 
     name: str
     outcome: Outcome
     covered: tuple[str, ...] = ()
     warnings: tuple[UnusedCodeWarning, ...] = ()
     seconds: float = 0.0
+    items: frozenset[object] = frozenset()
 
 
 class Turn:
@@ -123,6 +125,8 @@ class Turn:
         self.deadline, self.earlier = deadline, earlier
         self.covered: list[str] = []
         self.warnings: list[UnusedCodeWarning] = []
+        self.items: set[object] = set()
+        """What it has covered of the inventory, has warned of itself, or was told to leave out."""
         self.refuted: Refuted | None = None
         self.draft: Any = None
         """The ``value`` of the outcome if the stage is cut short or refused."""

@@ -110,7 +110,7 @@ def state_clause(finished: Proof, clause: str, uses: Uses) -> Iterator[Verificat
 
 def _list_monitors(cluster: type[Any], clause: str) -> list[Monitor]:
     binding = bind_contract(roles := roles_of(cluster))
-    if binding is None or why_not_monitored(cluster, clause):
+    if binding is None or why_not_monitored(cluster, clause, is_exact=True):
         return []
     if clause == "validity":
         return [with_validity_lemmas]

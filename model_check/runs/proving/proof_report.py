@@ -13,6 +13,7 @@ from ...answers.text_report import format_warning
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...induction.solving.prover import ProofStatus
+from ..plans.prove import CONTRACT
 from .inference_report import format_inference
 from .proof_details import (
     format_obligation_details,
@@ -51,6 +52,8 @@ def format_proof_report(
         yield f"  {x.place}: the formulas may differ from Python here; {x.advice}"
     if p.scope is not None and p.proved_clauses:
         yield f"  also proved, of the contract: {', '.join(p.proved_clauses)}"
+    for stage in (x for x in answer.stages if x.name == CONTRACT):
+        yield from (f"  {x}" for x in stage.covered)
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
     is_refuted = p.witnesses.broken or p.witnesses.false

@@ -34,6 +34,7 @@ from ...induction.solving.prover import RESOURCES, ProofStatus, Prover, ProverSe
 from ...support.resources import count_processors
 from ...support.supervision import seconds_supervised
 from ...support.time_limit import Deadline, interrupt_after
+from ..inventory.coverage import take_inventory
 from ..options import Options
 from ..plans.judge import judge
 from ..plans.prove import PROOF, PROVE
@@ -138,7 +139,9 @@ class ProofRun:
             raise KeyboardInterrupt
         if self.certifier and found.identity not in self.certifier.answers:
             self.certifier.record_certification_failure(found.identity, "the proof was stopped")
-        code, _, warnings = judge(runner.records, strict=self.options.strict)
+        is_whole = not (self.options.selected_properties or self.options.cells)
+        inventory = take_inventory([found], has_all_properties=is_whole)
+        code, _, warnings = judge(runner.records, strict=self.options.strict, inventory=inventory)
         stages = (*(answer.inference.stages if answer.inference else ()), *runner.records)
         return replace(answer, code=code, warnings=warnings, stages=stages)
 

@@ -28,6 +28,7 @@ the written models, instead of delaying the stages for which those wait."""
 class _Pass(NamedTuple):
     covered: list[str]
     warnings: list[UnusedCodeWarning]
+    items: list[object]
 
 
 class _Found(Exception):
@@ -48,7 +49,7 @@ def start(subject: Subject, turn: Turn) -> Outcome:
         own = _TurnAhead(turn.deadline, turn.earlier)
         with suppress(Exception), showing_stages(lambda _: None):
             if isinstance(in_file(AHEAD[name])(subject, own), Passed):
-                return _Pass(own.covered, own.warnings)
+                return _Pass(own.covered, own.warnings, [*own.items])
         return None
 
     with suppress(BlockingIOError, MemoryError):  # no further process
@@ -68,6 +69,7 @@ def _awaiting(name: str, future: Future[_Pass | None]) -> Callable[[Turn], Outco
             if (passed := future.result()) is not None:
                 turn.covered += passed.covered
                 turn.warnings += passed.warnings
+                turn.items.update(passed.items)
                 return Passed()
         return None
 

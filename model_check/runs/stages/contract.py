@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
+from ....spec.lang.contract.monitoring import INVARIANTS, find_doubt, why_not_monitored
 from ....spec.lang.errors import SpecError
+from ...checking import clause_plan
 from ...discovery.discover import FoundModel
+from ...explore.system import UnusedCodeWarning
 from ..plans.check import CONTRACT
 from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn
 from ..settings import effort_from_options
@@ -23,48 +27,101 @@ def run_early(subject: Subject, turn: Turn) -> Outcome:
 def run(subject: Subject, turn: Turn) -> Outcome:
     if subject.contract is None:
         return NotApplicable("the protocol declares no contract")
+    holding = subject.list_expected_to_hold(of_progress=False)
+    for first in () if subject.is_left_to_first else subject.models[:1]:
+        turn.covered += clause_plan.describe_comparison(first.model.protocol)
+        turn.warnings += clause_plan.warn_of_missing_data(first.model.protocol)
+    if subject.why_not_grown or not holding:
+        turn.items.update(INVARIANTS)
     if subject.why_not_grown:
         return NotApplicable(subject.why_not_grown)
-    holding = subject.list_expected_to_hold(of_progress=False)
     models = [x for x in holding if x.model.properties is None]
+    if not (models or subject.options.selected_properties):
+        name = subject.contract.agreement or "agreement"
+        models = [x for x in holding if name in (x.model.properties or ())]
     if not models:
         return NotApplicable("each model selects its properties, or is expected to fail")
-    from ...checking.clause_plan import monitor_model, plan_clauses  # noqa: PLC0415  # only with a contract
+    return _check_clauses(
+        subject, turn, [x for x in models if x.model.protocol is models[0].model.protocol]
+    )
 
-    models = [x for x in models if x.model.protocol is models[0].model.protocol]
-    plan = plan_clauses(models[0].model)
-    said = [f"{x} holds, since commands come only from requests" for x in plan.evident]
-    if plan.monitored:
-        clauses = " and ".join(plan.monitored)
-        try:
-            found = [replace(x, model=monitor_model(x.model, plan.monitored)) for x in models]
-            outcome = _sample(subject, turn, [replace(x, module=x.source) for x in found])
-        except SpecError as error:  # the earlier stages have accepted the user's own cluster
-            advice = TO_ACCEPT.format(plan.monitored[0])
-            return CannotRun(f"the monitor of {clauses} does not fit: {error.message}", advice)
-        if not isinstance(outcome, Passed):
-            return outcome
-        said.insert(0, f"no sampled run breaks {clauses}")
+
+def _check_clauses(subject: Subject, turn: Turn, models: list[FoundModel]) -> Outcome:
+    plan = clause_plan.plan_clauses(models[0].model)
+    turn.items.update((*plan.evident, *plan.left_out))
+    try:
+        outcome = _sample(subject, turn, models, plan.monitored) if plan.monitored else Passed()
+    except SpecError as error:  # the earlier stages have accepted the user's own cluster
+        reason = f"the monitor of {' and '.join(plan.monitored)} does not fit: {error.message}"
+        outcome = CannotRun(reason, TO_ACCEPT.format(plan.monitored[0]))
+    if isinstance(outcome, Passed | CannotRun):
+        turn.items.update(plan.monitored)
+    if not isinstance(outcome, Passed):
+        return outcome
+    sampled, left_out = [*plan.monitored], dict(plan.left_out)
+    for clause in (*plan.monitored, *plan.left_out):
+        if (doubt := find_doubt(models[0].model.protocol, clause)) is not None:
+            if _passes_exact_monitor(subject, turn, models, clause):
+                sampled += [clause] if left_out.pop(clause, None) else []
+                continue
+            sampled = [x for x in sampled if x != clause]
+            left_out.pop(clause, None)
+            message = f"{clause} was not checked: {doubt.reason}"
+            turn.warnings.append(UnusedCodeWarning(message, advice=doubt.advice, urgent=True))
+    said = [f"no sampled run breaks {' and '.join(sampled)}"] if sampled else []
+    said += [f"{x} holds, since commands come only from requests" for x in plan.evident]
     if said:
         turn.covered.append(f"contract: {'; '.join(said)}")
-    for clause, reason in plan.left_out.items():
+    for clause, reason in left_out.items():
         return CannotRun(f"no monitor of {clause} fits: {reason}", TO_ACCEPT.format(clause))
-    return Passed() if said else NotApplicable("its clauses are dropped")
+    return Passed() if any(plan) else NotApplicable("its clauses are dropped")
 
 
-def _sample(subject: Subject, turn: Turn, models: list[FoundModel]) -> Outcome:
-    from ...checking.clause_plan import SHARE_OF_EFFORT  # noqa: PLC0415  # only with a contract
+def _passes_exact_monitor(
+    subject: Subject, turn: Turn, models: list[FoundModel], clause: str
+) -> bool:
+    """What this monitor finds may be meant, so it is no fault of the stage."""
+    if why_not_monitored(models[0].model.protocol, clause, is_exact=True):
+        return False
+    with suppress(SpecError, _Found):
+        own = _TurnOfDoubt(turn.deadline, turn.earlier)
+        return isinstance(_sample(subject, own, models, (clause,), is_exact=True), Passed)
+    return False
+
+
+class _Found(Exception):
+    """Ends a sample at its first fault."""
+
+
+class _TurnOfDoubt(Turn):
+    def refute(self, outcome: Refuted) -> Refuted:
+        raise _Found(outcome.summary)
+
+
+def _sample(
+    subject: Subject,
+    turn: Turn,
+    models: list[FoundModel],
+    clauses: tuple[str, ...],
+    *,
+    is_exact: bool = False,
+) -> Outcome:
     from ..variant_checks.node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
 
+    found = [
+        replace(x, model=clause_plan.monitor_model(x.model, clauses, is_exact=is_exact))
+        for x in models
+    ]
+    models = [replace(x, module=x.source) for x in found]
+    said, warnings = [*turn.covered], [*turn.warnings]
     given = effort_from_options(subject.options)
-    effort = max(given * SHARE_OF_EFFORT, min(given, SHARE_OF_EFFORT))
+    effort = max(given * clause_plan.SHARE_OF_EFFORT, min(given, clause_plan.SHARE_OF_EFFORT))
     options = replace(subject.options, effort=effort, cluster=None)
     growth = NodeGrowth(models, [], options, subject.jobs, subject.keeps_nodes)
     try:
         outcome = growth.sample(turn)
     finally:  # the stage `sampling` has said the same of these instances
-        turn.covered.clear()
-        turn.warnings.clear()
+        turn.covered[:], turn.warnings[:] = said, warnings
     if isinstance(outcome, Refuted):
         turn.refute(outcome)
         growth.campaign.shorten_failure()

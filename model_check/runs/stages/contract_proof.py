@@ -7,12 +7,13 @@ from dataclasses import replace
 from typing import Any
 
 from ....spec.lang.contract.binding import contract_of
-from ....spec.lang.contract.monitoring import INVARIANTS, monitored
+from ....spec.lang.contract.monitoring import INVARIANTS, find_doubt, monitored
 from ....spec.lang.errors import SpecError
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import methods_of
 from ...answers.verdict import ExitCode
-from ...checking.clause_plan import plan_clauses
+from ...checking.clause_plan import describe_comparison, plan_clauses, warn_of_missing_data
+from ...explore.system import UnusedCodeWarning
 from ...induction.obligations.proof_obligations import model_without_sort_sizes
 from ...induction.vacuity_witnesses import InvariantViolation
 from ..plans.prove import GRACE_S
@@ -27,23 +28,39 @@ def run(subject: Proving, turn: Turn) -> Outcome:
     if answer is None or answer.code is not ExitCode.HOLDS:
         return NotApplicable("the protocol is not proved")
     proof = answer.result.conditions.proof
-    if contract_of(proof.of) is None:
+    if (contract := contract_of(proof.of)) is None:
         return NotApplicable("the protocol declares no contract")
     if options.selected_properties:
         return NotApplicable("--property is given")
     plan = plan_clauses(model_without_sort_sizes(proof, proof.of))
-    proved = plan.evident
+    proved, settings = plan.evident, subject.run.settings
     with subject.run.progress.during("proving the contract"), turn.deadline.enforce(GRACE_S):
-        if "order" in plan.monitored and prove_clause(answer.result, "order", subject.run.settings):
-            proved = ("order", *proved)
+        for clause in (x for x in INVARIANTS if x in (*plan.monitored, *plan.left_out)):
+            if prove_clause(answer.result, clause, settings):
+                proved = tuple(x for x in INVARIANTS if x in (*proved, clause))
         result = replace(answer.result, proved_clauses=proved)
         subject.answer = replace(answer, result=result)
         broken = _refute(proof, tuple(x for x in plan.monitored if x not in proved), turn)
     if broken is None:
+        turn.items.update(proved)
+        _explain(proof.of, [x for x in (*plan.monitored, *plan.left_out) if x not in proved], turn)
+        if contract.promises("progress"):
+            turn.covered.append("left to `check`: progress (contract)")
         return Passed()
     result = replace(result, results={}, witnesses=replace(result.witnesses, broken=broken))
     subject.answer = replace(answer, result=result, code=ExitCode.SAFETY, inference=None)
     return Refuted(ExitCode.SAFETY, subject.answer)
+
+
+def _explain(cluster: type, unproved: list[str], turn: Turn) -> None:
+    """Say what was compared, and why a clause is not proved if the declaration may be the cause."""
+    turn.covered += describe_comparison(cluster)
+    turn.warnings += warn_of_missing_data(cluster)
+    for clause in unproved:
+        if doubt := find_doubt(cluster, clause):
+            message = f"{clause} was not proved: {doubt.reason}"
+            turn.warnings.append(UnusedCodeWarning(message, advice=doubt.advice))
+            turn.items.add(clause)
 
 
 def _refute(proof: Proof, clauses: tuple[str, ...], turn: Turn) -> InvariantViolation | None:

@@ -24,14 +24,15 @@ class Contract:
     of a decision. A node may have other requests and outputs too.
 
     ``command`` names the attribute of the output that has the request's data, as in
-    ``"entry.command"``, if its type does not tell. ``agreement`` names an invariant of the cluster
-    that states that clause already. With ``every_node_replies``, progress requires each node of a
-    class with ``linearizable_as`` to answer the requests of these classes.
+    ``"entry.command"``, if its type does not tell. A tuple names all parts of the command, in the
+    order of the request's fields. ``agreement`` names an invariant of the cluster that states that
+    clause already. With ``every_node_replies``, progress requires each node of a class with
+    ``linearizable_as`` to answer the requests of these classes.
     """
 
     request: type[Any]
     output: type[Any]
-    command: str | None = None
+    command: str | tuple[str, ...] | None = None
     agreement: str | None = None
     every_node_replies: tuple[type[Any], ...] = ()
     dropped: tuple[str, ...] = ()

@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache
-from types import NoneType
 from typing import Any, NamedTuple
 
 from ..diagnostics import Diagnostic
-from ..errors import SpecError
+from ..errors import Span, SpecError
 from ..nodes.description import roles_of
 from ..nodes.life_cycle import field_hints
 from ..nodes.roles import cluster_types
 from ..source import class_span, member_span, show_type
 from ..stored_types import alternatives
 from . import Contract, ReplicatedLog
+from .request_data import Path, RequestData, find_request_data
 
-__all__ = ["Binding", "bind_contract", "contract_of", "find_declaration", "lacks_agreement"]
-
-Path = tuple[str, ...]
-"""The attributes that lead from a record to a part of it."""
+__all__ = [
+    "INDEX_NAMES",
+    "Binding",
+    "bind_contract",
+    "contract_of",
+    "find_declaration",
+    "is_agreement_misnamed",
+    "lacks_agreement",
+]
 
 INDEX_NAMES = ("index", "slot")
 """Among several ints of an output, one with such a name is its index."""
@@ -35,11 +39,14 @@ class Declaration(NamedTuple):
     owner: Any
     name: str
 
+    @property
+    def place(self) -> Span:
+        return member_span(self.owner, self.name) or class_span(self.owner)
+
     def error(self, problem: str, advice: str) -> SpecError:
-        at = member_span(self.owner, self.name) or class_span(self.owner)
         problem = f"has a contract {problem}"
         return Diagnostic.NODE_CLASS.error(
-            at, cls=self.owner.__name__, problem=problem, advice=advice
+            self.place, cls=self.owner.__name__, problem=problem, advice=advice
         )
 
 
@@ -48,15 +55,19 @@ class Binding(NamedTuple):
 
     declaration: Declaration
     output: Any  # the declared class, or the record with which a variant has replaced it
-    command_type: Any
-    command_in_request: Path
-    command: Path
+    data: RequestData
     entry_index: Path | None  # None for a single decision
     snapshot_index: Path | None
 
     @property
     def contract(self) -> Contract:
         return self.declaration.contract
+
+    def name_in_request(self, path: Path) -> str:
+        return ".".join([show_type(self.contract.request), *path])
+
+    def name_in_output(self, path: Path) -> str:
+        return ".".join([show_type(self.output), *path])
 
     def is_commit(self, value: object) -> bool:
         """Return whether an output says that a command has taken effect at its node."""
@@ -88,6 +99,19 @@ def lacks_agreement(protocol: type[Any]) -> bool:
     contract = contract_of(protocol)
     name = contract.agreement if contract and contract.promises("agreement") else None
     return name is not None and not hasattr(protocol, name)
+
+
+def is_agreement_misnamed(cluster: type[Any], contract: Contract) -> bool:
+    """Return whether the member to which a contract leaves agreement cannot state it: because it is
+    no property of safety, is a lemma in the place of one, or was written for another output."""
+    owners = [x for x in cluster.__mro__ if contract.agreement in vars(x)]
+    if not owners or (member := vars(owners[0])[contract.agreement or ""]) is None:
+        return False
+    if getattr(member, "__kind__", None) not in ("invariant", "step_invariant", "refines"):
+        return True
+    written_for = contract_of(owners[0]) or contract
+    is_replaced_by_lemma = hasattr(member, "__lemma__") and len(owners) > 1
+    return written_for.output != contract.output or is_replaced_by_lemma
 
 
 def _merge(found: list[Declaration]) -> Declaration:
@@ -134,21 +158,13 @@ def _bind(declared: Declaration, roles: tuple[Any, ...]) -> Binding:
         if contract.applied_count not in (None, *declared.role.__dataclass_fields__):
             problem = f"with applied_count={contract.applied_count!r}, which is no field"
             raise declared.error(problem, "name a field of the node, or leave that out")
-    pairs = [
-        (kind, source, path)
-        for source, kind in _list_parts(contract.request)
-        for path, other in _list_parts(output)
-        if kind in alternatives(other) and kind is not NoneType and path != index
-        if contract.command in (None, ".".join(path))
-    ]
-    outermost = [x for x in pairs if len(x[1]) == len(pairs[0][1])]
-    if len(outermost) > 1:
-        outermost = [x for x in outermost if x[1][-1:] == x[2][-1:]]
-    if len(outermost) != 1:
+    node_sorts = alternatives(cluster_types(roles).id)
+    data = find_request_data(contract.request, output, index, contract.command, node_sorts)
+    if data is None:
         problem = f"that does not tell where {show_type(output)} has the data of a request"
         advice = f"give it a field with the type of one of {show_type(contract.request)}"
         raise declared.error(problem, f'{advice}, and name it, as in `command="value"`')
-    return Binding(declared, output, *outermost[0], index, snapshot_index)
+    return Binding(declared, output, data, index, snapshot_index)
 
 
 def _find_output(declared: Declaration, kind: Any, roles: tuple[Any, ...]) -> Any:
@@ -171,11 +187,3 @@ def _find_index(declared: Declaration, record: Any, given: str | None) -> Path:
         problem = f"that does not tell which int of {show_type(record)} is its index"
         raise declared.error(problem, 'name that field, as in `index="position"`')
     return (names[0],)
-
-
-def _list_parts(kind: Any) -> Iterator[tuple[Path, Any]]:
-    """Yield a type, and then those of its fields and of theirs, breadth first."""
-    parts: list[tuple[Path, Any]] = [((), kind)]
-    for path, outer in parts:  # the list grows during iteration
-        yield path, outer
-        parts += [((*path, k), x) for k, x in field_hints(outer).items() if x is not outer]

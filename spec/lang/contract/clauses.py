@@ -3,7 +3,7 @@
 =========  =====================================================================================
 agreement  Nodes never apply different commands at one index.
 order      Between restarts, a node applies each index once, without gaps, and a snapshot only
-           takes it forward.
+           takes it forward. It may leave out a no-op.
 validity   An applied command was submitted, unless the entry is the protocol's own.
 progress   Once faults end, each kind of request is answered. The test of recovery checks that.
 =========  =====================================================================================
@@ -44,6 +44,10 @@ Restored: Any = None
 AddedMessage: Any = None
 command_in: Any = None  # functions that read a request, an output or a node
 command_of: Any = None
+data_of: Any = None  # all that agreement compares
+has_command: Any = None
+stores_no_op: Any = None
+index_of_no_op: Any = None  # 0 for any other message
 index_of: Any = None  # it counts from 1
 index_of_snapshot: Any = None
 applied_count_of: Any = None
@@ -55,7 +59,7 @@ class Agreement(Protocol):
     def agreement(self) -> bool:
         """Nodes never apply different commands at one index."""
         return all(
-            command_of(a) == command_of(b)
+            data_of(a) == data_of(b)
             for _, a in self.outputs
             for _, b in self.outputs
             if isinstance(a, Applied) and isinstance(b, Applied) and index_of(a) == index_of(b)
@@ -104,6 +108,50 @@ class SnapshotMonitor(OrderMonitor):
         super().output(value)
 
 
+class HidingMonitor(OrderMonitor):
+    """A node may skip the entries that it knows to be no-ops."""
+
+    no_ops_skipped: Durable[frozenset[int]] = frozenset()
+
+    def knows_no_op(self, index: int) -> bool:
+        return bool(stores_no_op(self, index))
+
+    def output(self, value: Output) -> None:
+        if isinstance(value, Applied):
+            for index in range(self.entries_output + 1, index_of(value)):
+                if index == self.entries_output + 1 and self.knows_no_op(index):
+                    self.entries_output = index
+                    self.no_ops_skipped |= {index}
+        super().output(value)
+
+
+class ListeningMonitor(HidingMonitor):
+    """A node without a log knows of a no-op from a message."""
+
+    no_ops_received: Durable[frozenset[int]] = frozenset()
+
+    def knows_no_op(self, index: int) -> bool:
+        return index in self.no_ops_received
+
+    def on_message(self, sender: Sender, message: Message) -> None:
+        if index_of_no_op(message) > 0:
+            self.no_ops_received |= {index_of_no_op(message)}
+        super().on_message(sender, message)
+
+
+class OrderWithNoOps(Protocol):
+    @invariant
+    def applies_in_order(self) -> bool:
+        """Between restarts, a node applies each index once, and a snapshot only takes it forward.
+        It skips only no-ops, so no node applies a command there."""
+        return all(self.nodes[n].misapplied is None for n in Id) and all(
+            not has_command(a) or index_of(a) not in self.nodes[n].no_ops_skipped
+            for _, a in self.outputs
+            for n in Id
+            if isinstance(a, Applied)
+        )
+
+
 class ResumingMonitor(OrderMonitor):
     """A state machine that may be on disk can resume after any index that it had reached."""
 
@@ -111,15 +159,16 @@ class ResumingMonitor(OrderMonitor):
 
     def output(self, value: Output) -> None:
         if isinstance(value, Applied):
-            if self.entries_output == 0 and 0 < index_of(value) <= self.most_entries_output + 1:
-                self.entries_output = index_of(value) - 1
+            if self.entries_output == 0 and index_of(value) > 0:
+                self.entries_output = min(index_of(value) - 1, self.most_entries_output)
         super().output(value)
         self.most_entries_output = max(self.most_entries_output, self.entries_output)
 
 
 class TransferMonitor(ResumingMonitor):
     """A variant may install snapshots without declaring an output for them. If a message that it
-    has added moves the base's count of applied entries forward, that counts as one."""
+    has added moves the base's count of applied entries forward, that counts as one. Such a
+    monitor can refute order, but not establish it."""
 
     def on_message(self, sender: Sender, message: Message) -> None:
         super().on_message(sender, message)

@@ -3,41 +3,50 @@
 Agreement needs no state, and becomes an invariant of the cluster itself. The monitors of order and
 validity go into a second, *monitored* cluster. So the states, the counts and the written proofs of
 the user's cluster do not depend on them, and every engine runs them as ordinary node code.
+
+Where the declaration leaves a *doubt*, as with a message that may install a snapshot, there are two
+monitors. The usual one gives the code the benefit of the doubt, so what it finds is a violation.
+The *exact* one does not, and the clause counts as checked only if that finds nothing either.
 """
 
 from __future__ import annotations
 
 import ast
 import dis
-import linecache
-import sys
 from functools import cache
-from itertools import count
-from types import FunctionType, ModuleType
-from typing import Any
+from types import FunctionType
+from typing import Any, NamedTuple
+from weakref import WeakSet
 
 from ..callees import names_in, reachable_functions
 from ..cluster import cluster_of
 from ..instantiation import instantiate
 from ..node import durable_fields, node_types, overrides
 from ..nodes.description import description_of, is_node_class, roles_of
-from ..nodes.life_cycle import field_hints, nested_hints
+from ..nodes.life_cycle import field_hints, is_users, nested_hints
 from ..nodes.options import with_faults
 from ..nodes.overrides import list_restricting_overrides
 from ..nodes.roles import accepted_by, cluster_types, names_used_by
 from ..property import invariant
-from ..protocol import methods_of
-from ..source import method_ast, place_class_at
+from ..protocol import field_names, methods_of
+from ..source import method_ast, place_class_at, show_type
 from ..stored_types import alternatives, union_of
 from . import clauses
+from .accessors import define_accessors, load_text
 from .binding import Binding, bind_contract
+from .no_ops import list_no_op_messages, list_no_op_tests
+from .request_data import Part
 from .validity_lemmas import write_validity_lemmas
 
 __all__ = [
     "INVARIANTS",
     "SUFFIX",
+    "Doubt",
     "add_agreement",
+    "find_agreement",
+    "find_doubt",
     "guess_applied_counts",
+    "list_other_requests",
     "monitored",
     "with_order_lemmas",
     "with_validity_lemmas",
@@ -48,22 +57,99 @@ INVARIANTS = {"order": "applies_in_order", "validity": "applies_only_submitted"}
 """The invariant of each clause that needs a monitor."""
 SUFFIX = {("order",): "Order", ("validity",): "Validity", ("order", "validity"): "Contract"}
 """What the name of a monitored cluster adds to that of the user's, by its clauses."""
-MONITOR_FIELDS = ("entries_output", "misapplied", "most_entries_output", "commands_submitted")
+MONITOR_FIELDS = (
+    "entries_output", "misapplied", "most_entries_output", "commands_submitted", "no_ops_skipped",
+    "no_ops_received", "knows_no_op",
+)  # fmt: skip
 
-_numbers = count(1)
+_AGREEMENTS: dict[object, object] = {}
+"""What each generated invariant of agreement compares."""
+_WITHOUT_AGREEMENT = WeakSet[type[Any]]()
+"""The clusters from which their contract has removed that invariant."""
+
+
+class Doubt(NamedTuple):
+    """Why a run that breaks a clause may be meant, and how to declare that."""
+
+    reason: str
+    advice: str
 
 
 def add_agreement(cluster: type[Any], binding: Binding) -> None:
-    """Give a cluster the invariant ``agreement``, or take away one that its contract drops. A
-    cluster's own member of that name stays."""
-    contract = binding.contract
-    if not contract.promises("agreement"):
-        setattr(cluster, contract.agreement or "agreement", None)
-    elif contract.agreement is None and not hasattr(cluster, "agreement"):
-        cluster.agreement = _instantiate_clauses(roles_of(cluster), None).Agreement.agreement
+    """Give a cluster the invariant of agreement for its own contract, in place of one that it
+    inherits for another. That is called ``agreement``, unless the cluster uses this name itself."""
+    contract, own = binding.contract, find_agreement(cluster, binding)
+    is_promised = contract.promises("agreement")
+    stale = [k for k, x in methods_of(cluster, "invariant").items() if x in _AGREEMENTS]
+    if is_promised and own is not None:
+        return
+    if not is_promised and (contract.agreement or "agreement" not in vars(cluster)):
+        stale.append(contract.agreement or "agreement")
+    for name in stale:
+        setattr(cluster, name, None)
+        _WITHOUT_AGREEMENT.add(cluster)
+    if not is_promised:
+        return
+    name = "agreement"
+    while getattr(cluster, name, None) is not None or name in field_names(cluster):
+        name = "agreement_of_contract" if name == "agreement" else f"{name}_"
+    # The author may have removed it, and the inventory then says so. A monitored cluster has none.
+    if all(x in _WITHOUT_AGREEMENT for x in cluster.__mro__ if vars(x).get(name, "") is None):
+        made = _instantiate_clauses(roles_of(cluster), None, False).Agreement.agreement
+        _AGREEMENTS[made] = _describe_agreement(binding)
+        setattr(cluster, name, made)
 
 
-def why_not_monitored(cluster: type[Any], clause: str) -> str | None:
+def find_agreement(cluster: type[Any], binding: Binding) -> str | None:
+    """Return the name of the invariant that was generated for this contract, if there is one."""
+    wanted, invariants = _describe_agreement(binding), methods_of(cluster, "invariant")
+    return next((name for name, x in invariants.items() if _AGREEMENTS.get(x) == wanted), None)
+
+
+def _describe_agreement(binding: Binding) -> object:
+    return binding.output, binding.data.compared, binding.entry_index
+
+
+def find_doubt(cluster: type[Any], clause: str) -> Doubt | None:
+    """Return what keeps the usual monitor from establishing a clause, if anything does."""
+    if (binding := bind_contract(roles_of(cluster))) is None:
+        return None
+    if clause == "order":
+        if not _may_transfer_state(binding):
+            return None
+        return Doubt(
+            f"{' or '.join(map(show_type, _list_added_messages(binding)))} may make a node skip "
+            "entries, which only a declared snapshot may",
+            "if it installs a snapshot, output a record with its index, and declare that: "
+            "`contract = dataclasses.replace(BASE.contract, snapshot=Restored)`",
+        )
+    if others := list_other_requests(cluster, binding):
+        return Doubt(
+            f"a node may apply a command from {' or '.join(map(show_type, others))}, which no "
+            f"{show_type(binding.contract.request)} has submitted",
+            'if that is meant, declare the contract `.without("validity")`',
+        )
+    for part in (x for x in binding.data.parts if x.is_guess):
+        certain = tuple(".".join(x.target) for x in binding.data.parts if not x.is_guess)
+        return Doubt(
+            f"{binding.name_in_output(part.target)} may differ from the submitted "
+            f"{binding.name_in_request(part.source)}",
+            f"if it is no part of the command, declare `command={certain}` in the contract",
+        )
+    return None
+
+
+def list_other_requests(cluster: type[Any], binding: Binding) -> list[Any]:
+    """Return the requests, beside that of the contract, which can carry a part of a command."""
+    kinds = alternatives(description_of(cluster).types.request)
+    return [x for x in kinds if x != binding.contract.request and _carries_command(x, binding)]
+
+
+def _carries_command(kind: Any, binding: Binding) -> bool:
+    return any(x.kind in nested_hints(kind) for x in binding.data.parts)
+
+
+def why_not_monitored(cluster: type[Any], clause: str, *, is_exact: bool = False) -> str | None:
     """Say why the monitor of a clause could miss what happens in a cluster; None if it cannot."""
     description = description_of(cluster)
     if (binding := bind_contract(description.roles)) is None:
@@ -83,29 +169,38 @@ def why_not_monitored(cluster: type[Any], clause: str) -> str | None:
             (x, kind)
             for x in description.roles
             for kind in alternatives(node_types(x).request)
-            if binding.command_type in nested_hints(kind)
+            if _carries_command(kind, binding)
         ]
-        if sources != [(role, binding.contract.request)]:
+        own = (role, binding.contract.request)
+        if own not in sources or any(x != own and not (is_exact and x[0] is role) for x in sources):
             return "other requests than that of the contract carry commands"
-        if not isinstance(binding.command_type, type):
-            return "the type of a command is not one class"
+        if len(parts := _choose_parts(binding, is_exact)) == 1:
+            if not isinstance(parts[0].kind, type):
+                return "the type of a command is not one class"
     return None
 
 
-@cache
-def monitored(cluster: type[Any], checked: tuple[str, ...]) -> type[Any]:
+def monitored(cluster: Any, checked: tuple[str, ...], *, is_exact: bool = False) -> type[Any]:
     """Return a cluster with the monitors and invariants of some clauses, which are a key of
     ``SUFFIX``. It has no other invariant."""
+    return _monitor(cluster, checked, is_exact)
+
+
+@cache
+def _monitor(cluster: type[Any], checked: tuple[str, ...], is_exact: bool) -> type[Any]:
     binding = _binding_of(roles_of(cluster))
     field = getattr(binding.contract, "applied_count", None)
-    made, monitors, properties = _instantiate_clauses(roles_of(cluster), field), [], []
+    made, monitors, properties = _instantiate_clauses(roles_of(cluster), field, is_exact), [], []
     if "order" in checked:
-        if _may_transfer_state(binding):
+        if _may_transfer_state(binding) and not is_exact:
             monitors.append(made.TransferMonitor)
         elif _may_resume(binding):
             monitors.append(made.ResumingMonitor)
+        if may_hide := _may_hide_no_ops(binding):
+            has_log = any(list_no_op_tests(binding))
+            monitors.append(made.HidingMonitor if has_log else made.ListeningMonitor)
         monitors.append(made.SnapshotMonitor if binding.snapshot_index else made.OrderMonitor)
-        properties.append(made.Order)
+        properties.append(made.OrderWithNoOps if may_hide else made.Order)
     if "validity" in checked:
         monitors.append(made.ValidityMonitor)
         properties.append(made.Validity)
@@ -115,7 +210,8 @@ def monitored(cluster: type[Any], checked: tuple[str, ...]) -> type[Any]:
 def with_order_lemmas(cluster: type[Any], field: str) -> type[Any]:
     """Return a cluster whose invariants imply order, and are inductive if a field of the node
     counts its applied entries."""
-    binding, made = _binding_of(roles_of(cluster)), _instantiate_clauses(roles_of(cluster), field)
+    binding = _binding_of(roles_of(cluster))
+    made = _instantiate_clauses(roles_of(cluster), field, False)
     monitors = [made.BriefMonitor]
     if binding.snapshot_index:
         monitors.append(made.SnapshotMonitor)
@@ -130,9 +226,10 @@ def with_order_lemmas(cluster: type[Any], field: str) -> type[Any]:
 def with_validity_lemmas(cluster: type[Any]) -> type[Any]:
     """Return a cluster whose invariants imply validity, and are inductive if its nodes get their
     commands only from requests."""
-    made = _instantiate_clauses(roles_of(cluster), None)
-    text, classes = write_validity_lemmas(cluster, _binding_of(roles_of(cluster)).command_type)
-    module = _load_text(text, {**classes, "Validity": made.Validity, "invariant": invariant})
+    made = _instantiate_clauses(roles_of(cluster), None, True)
+    parts = _binding_of(roles_of(cluster)).data.parts
+    text, classes = write_validity_lemmas(cluster, made.Command, parts)
+    module = load_text(text, {**classes, "Validity": made.Validity, "invariant": invariant})
     return _combine(cluster, "ValidityProof", [made.ValidityMonitor], [module.ValidityLemmas])
 
 
@@ -187,6 +284,18 @@ def _may_transfer_state(binding: Binding) -> bool:
     return sets_count and not binding.snapshot_index and bool(_list_added_messages(binding))
 
 
+def _may_hide_no_ops(binding: Binding) -> bool:
+    """Whether a node can know of a no-op, and the user's own code decides what it applies."""
+    field = getattr(binding.contract, "applied_count", None)
+    own = filter(is_users, reachable_functions(binding.declaration.role))
+    applies = any("output" in names_in(x.__code__) or field in _stored_attributes(x) for x in own)
+    return applies and (any(list_no_op_tests(binding)) or any(list_no_op_messages(binding)))
+
+
+def _choose_parts(binding: Binding, is_exact: bool) -> list[Part]:
+    return [x for x in binding.data.parts if is_exact or not x.is_guess]
+
+
 def _combine(cluster: Any, suffix: str, monitors: list[Any], properties: list[Any]) -> type[Any]:
     description = description_of(cluster)
     role = _binding_of(description.roles).declaration.role
@@ -194,7 +303,9 @@ def _combine(cluster: Any, suffix: str, monitors: list[Any], properties: list[An
     place_class_at(node, role)
     kinds = ("invariant", "step_invariant", "reachable", "refines")
     members: dict[str, Any] = {name: None for x in kinds for name in methods_of(cluster, x)}
-    members = {k: x for k, x in members.items() if k not in (*INVARIANTS.values(), "linearizable")}
+    members = {k: x for k, x in members.items() if k != "linearizable"}
+    for name in (x for x in INVARIANTS.values() if hasattr(cluster, x)):  # the user has taken it
+        members[name] = next((getattr(x, name) for x in properties if hasattr(x, name)), None)
     model = cluster_of(*(node if x is role else x for x in description.roles))
     members["__module__"] = cluster.__module__
     made = type(cluster.__name__ + suffix, (*properties, cluster, model), members)
@@ -204,7 +315,7 @@ def _combine(cluster: Any, suffix: str, monitors: list[Any], properties: list[An
 
 
 @cache
-def _instantiate_clauses(roles: tuple[Any, ...], field: str | None) -> Any:
+def _instantiate_clauses(roles: tuple[Any, ...], field: str | None, is_exact: bool) -> Any:
     binding = _binding_of(roles)
     role, contract = binding.declaration.role, binding.contract
     own, whole = node_types(role), cluster_types(roles)
@@ -214,53 +325,17 @@ def _instantiate_clauses(roles: tuple[Any, ...], field: str | None) -> Any:
         "Applied": binding.output,
         "Restored": getattr(contract, "snapshot", None),
         "Server": role,
-        "Command": binding.command_type,
+        "Message": message,
     }
+    accessors = define_accessors(binding, field, _choose_parts(binding, is_exact), classes)
     (made,) = instantiate(
         clauses,
         Id=own.id,
         Sender=sender,
-        Message=message,
         Request=own.request,
         Output=whole.output,
         AddedMessage=union_of(_list_added_messages(binding)),
         **classes,
-        **_define_accessors(binding, field, classes),
+        **accessors,
     )
     return made
-
-
-def _define_accessors(binding: Binding, field: str | None, types: dict[str, Any]) -> dict[str, Any]:
-    """Return functions that follow the paths of a binding, with a text for the front end."""
-    shift = 1 - getattr(binding.contract, "first_index", 1)
-
-    def follow(path: tuple[str, ...] | None, offset: int = 0) -> str:
-        return "1" if path is None else ".".join(["x", *path]) + (f" + {offset}" if offset else "")
-
-    carried = binding.output
-    for name in binding.command:
-        carried = field_hints(carried)[name]
-    accessors = {
-        "command_in": ("Submit", "Command", follow(binding.command_in_request)),
-        "command_of": ("Applied", "Carried", follow(binding.command)),
-        "index_of": ("Applied", "int", follow(binding.entry_index, shift)),
-        "index_of_snapshot": ("Restored", "int", follow(binding.snapshot_index, shift)),
-        "applied_count_of": ("Server", "int", follow((field,) if field else None)),
-    }
-    text = "".join(
-        f"def {name}(x: {given}) -> {result}:\n    return {body}\n"
-        for name, (given, result, body) in accessors.items()
-    )
-    module = _load_text(text, {**types, "Carried": carried})
-    return {name: getattr(module, name) for name in accessors}
-
-
-def _load_text(text: str, names: dict[str, Any]) -> ModuleType:
-    """Run generated code as a module whose source the front end can read."""
-    module = ModuleType(f"contract_{next(_numbers)}")
-    module.__file__ = file = f"<{module.__name__}>"
-    sys.modules[module.__name__] = module
-    linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
-    vars(module).update(names)
-    exec(compile(text, file, "exec", dont_inherit=True), vars(module))  # its names are of fields
-    return module

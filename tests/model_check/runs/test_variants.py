@@ -96,7 +96,10 @@ def test_ci_names_the_class_and_the_model_that_the_failing_instance_is_made_of(f
 
 @pytest.mark.parametrize(
     ("guests", "summary"),
-    [(3, "2 passed"), (9, "the change is untested: no violation in 2 models")],
+    [
+        (3, "2 passed; 1 warning"),  # the written models do not reach the new line
+        (9, "the change is untested: no violation in 2 models; 2 warnings"),
+    ],
 )
 def test_the_summary_says_whether_a_safe_change_was_tested(folder, guests, summary):
     write(folder, f"if len(self.seated) == {guests}: self.bill += 1")

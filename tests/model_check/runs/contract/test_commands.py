@@ -86,11 +86,18 @@ def test_prove_proves_refutes_or_names_each_clause(edits, code, text, tmp_path):
 OTHER_REQUEST = (
     ("class Done:", "class Hint:\n    command: Command\n\n\n@record\nclass Done:"),
     ("request: Put)", "request: Put | Hint)"),
+    ("if self.me == Id.first():", "if self.me == Id.first() and isinstance(request, Put):"),
+)
+REMEMBERS_HINT = (
+    *OTHER_REQUEST,
+    ("    applied: Durable", "    hint: Command | None = None\n    applied: Durable"),
+    ("Hint) -> None:\n", "Hint) -> None:\n        self.hint = request.command\n"),
 )
 CERTIFICATES = {
     "correct": ([], ["order", "validity"], "no other property is declared"),
     "not proved": (COUNTS_FROM_ONE, ["validity"], "order (contract)"),
-    "no monitor": (OTHER_REQUEST, ["order"], "validity (contract)"),
+    "other request": (OTHER_REQUEST, ["order", "validity"], "no other property is declared"),
+    "stored hint": (REMEMBERS_HINT, ["order"], "validity (contract)"),
 }
 
 

@@ -111,14 +111,16 @@ def test_only_a_pass_is_taken_from_another_process(monkeypatch):
     ],
 )
 def test_the_contract_passes_only_if_its_sampling_does(script, sampled, outcome, monkeypatch):
-    plan = Mock(evident=(), monitored=("order",), left_out={})
+    plan = clause_plan.ClausePlan(evident=(), monitored=("order",), left_out={})
     stub(monkeypatch, clause_plan, plan_clauses=plan, monitor_model=None)
-    stub(monkeypatch, contract, effort_from_options=1)
+    stub(monkeypatch, clause_plan, describe_comparison=(), warn_of_missing_data=())
+    stub(monkeypatch, contract, effort_from_options=1, find_doubt=None)
     stub(monkeypatch, node_growth, NodeGrowth=Mock(**{"sample.return_value": sampled}))
     monkeypatch.setattr(contract, "replace", Mock())
     assert contract.run(new_subject({"contract": Mock()} | script), turn := new_turn()) == outcome
     assert turn.covered == ["contract: no sampled run breaks order"] * (outcome == Passed())
     assert turn.refuted == (REFUTED if outcome == REFUTED else None)
+    assert ("order" in turn.items) == isinstance(outcome, Passed | NotApplicable)
 
 
 @pytest.mark.parametrize(

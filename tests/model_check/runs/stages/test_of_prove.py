@@ -145,8 +145,19 @@ def test_an_open_proof_of_a_core_is_explained_by_its_own_search(is_core, monkeyp
     ],
 )
 def test_order_is_proved_refuted_or_left_out(selected, is_proved, broken, expected, monkeypatch):
-    stub(monkeypatch, contract_proof, contract_of=True, model_without_sort_sizes=None)
-    stub(monkeypatch, contract_proof, plan_clauses=Mock(evident=(), monitored=("order",)))
+    stub(monkeypatch, contract_proof, contract_of=Mock(), model_without_sort_sizes=None)
+    stub(
+        monkeypatch,
+        contract_proof,
+        plan_clauses=Mock(evident=(), monitored=("order",), left_out={}),
+    )
+    stub(
+        monkeypatch,
+        contract_proof,
+        describe_comparison=(),
+        warn_of_missing_data=(),
+        find_doubt=None,
+    )
     stub(monkeypatch, contract_proof, methods_of=(), monitored=None)
     stub(monkeypatch, contract_proof, prove_clause=is_proved, refute_written_proof=broken)
     subject = MagicMock(answer=Fields(Fields(conditions=Mock(proof=Fields()), witnesses=Fields())))

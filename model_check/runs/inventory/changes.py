@@ -1,0 +1,108 @@
+"""Say what a variant of node code changes, and what it no longer checks of its base."""
+
+from __future__ import annotations
+
+import ast
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from inspect import isfunction
+from typing import Any
+
+from ....spec.lang.callees import names_in, reachable_functions
+from ....spec.lang.contract import Contract
+from ....spec.lang.errors import SpecError
+from ....spec.lang.model import Holds, Model
+from ....spec.lang.node import Node
+from ....spec.lang.nodes.description import is_layer, is_node_class, roles_of
+from ....spec.lang.nodes.life_cycle import is_users
+from ....spec.lang.nodes.misplaced import NODE_SETTINGS
+from ....spec.lang.source import annotated_names, method_ast
+from ...answers.phrases import join_names
+from ...explore.system import UntestedChange, UnusedCodeWarning
+from .items import SAFETY, Items, list_properties, place_of
+
+__all__ = ["describe_changes", "list_idle_variants", "list_properties_of_bases"]
+
+MOST_NAMED = 5
+
+
+def describe_changes(protocol: type[Any]) -> Iterator[str]:
+    """Yield a sentence for each variant that a cluster runs, unless it only combines others."""
+    for role, base in _list_variants(protocol):
+        if names := _list_changes(role, base):
+            rest = [f"{len(names) - MOST_NAMED + 1} more"] if names[MOST_NAMED:] else []
+            listed = join_names([*names[: MOST_NAMED - len(rest)], *rest])
+            yield f"{role.__name__} differs from {base.__name__} in {listed}."
+
+
+def list_idle_variants(protocol: type[Any]) -> Items:
+    """Yield the variants that change nothing; no stage can cover that. An empty class may only
+    give a name to the nodes of a cluster that has members of its own."""
+    for role, base in _list_variants(protocol):
+        if _list_changes(role, base):
+            continue
+        clusters = [x for x in protocol.__mro__ if role in roles_of(x) and not is_layer(x)]
+        methods = [x for cls in clusters for x in vars(cls).values() if isfunction(x)]
+        read = {name for x in methods for name in names_in(x.__code__)}
+        unread = [x for x in _list_members(role, base) if x not in read and not hasattr(base, x)]
+        if unread or not any(map(is_users, methods)):
+            message = f"{role.__name__} changes nothing in {base.__name__}"
+            message += f", since nothing reads {join_names(unread)}" if unread else ""
+            advice = f"override a method of {base.__name__} in it"
+            yield ("change", role), UntestedChange(message, place_of(role), advice, urgent=True)
+
+
+def list_properties_of_bases(protocols: Sequence[type[Any]]) -> Items:
+    """Yield the properties of safety that the models of a variant's base are expected to have. A
+    cluster that extends none of the base's is about something else."""
+    for protocol, role in ((x, role) for x in protocols for role in roles_of(x)):
+        extended = {y for x in protocol.__mro__ if not is_layer(x) for y in roles_of(x)}
+        for base in (x for x in role.__bases__ if x in extended and is_users(x)):
+            listed = getattr(sys.modules.get(base.__module__), "MODELS", ())
+            models = (x for x in listed if isinstance(x, Model) and base in roles_of(x.protocol))
+            for cluster in (x.protocol for x in models if isinstance(x.expect, Holds | None)):
+                for owner, name, method in list_properties(cluster.__mro__):
+                    is_claim = method.__kind__ in SAFETY and not hasattr(method, "__lemma__")
+                    if is_claim and is_users(owner) and getattr(cluster, name) is method:
+                        message = f"{role.__name__} is not checked against {name} of its base"
+                        advice = f"extend {cluster.__name__}; `{name} = None` there drops it"
+                        warning = UnusedCodeWarning(message, place_of(role), advice, urgent=True)
+                        yield ("inherited", role, name), warning
+
+
+def _list_variants(protocol: type[Any]) -> Iterator[tuple[type[Any], type[Any]]]:
+    for role in filter(is_users, roles_of(protocol)):
+        bases = [*filter(is_node_class, role.__bases__)]
+        if len(bases) == 1 and bases[0] is not Node:
+            yield role, bases[0]
+
+
+def _list_members(role: type[Any], base: type[Any]) -> dict[str, Any]:
+    own = [x for x in reversed(role.__mro__) if x not in base.__mro__]
+    names = (name for cls in own for name in (*vars(cls), *annotated_names(cls)))
+    members = {name: x for cls in own for name, x in vars(cls).items()}
+    return {x: members.get(x) for x in names if not x.startswith(("__", "_abc_"))}
+
+
+def _list_changes(role: type[Any], base: type[Any]) -> list[str]:
+    """Return the members of a variant that the base or a host uses. Only they reach the others."""
+    read = {name for x in reachable_functions(base) for name in names_in(x.__code__)}
+    used = {*read, *dir(base), *base.__dataclass_fields__, *NODE_SETTINGS}
+    return [
+        name
+        for name, member in _list_members(role, base).items()
+        if name in used or isinstance(member, Contract)
+        if not _only_calls_super(name, member)
+    ]
+
+
+def _only_calls_super(name: str, member: object) -> bool:
+    """A handler that does so may still accept other inputs."""
+    if isfunction(member) and not name.startswith("on_"):
+        with suppress(SpecError):  # it has no source text
+            tree = method_ast(member)
+            call = f"super().{name}({', '.join(x.arg for x in tree.args.args[1:])})"
+            body = [ast.unparse(x) for x in tree.body[ast.get_docstring(tree) is not None :]]
+            return body in ([call], [f"return {call}"]) and not tree.decorator_list
+    return False

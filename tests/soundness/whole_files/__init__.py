@@ -1,0 +1,1 @@
+"""A fuzzer of whole files: `layouts` writes them, and `plain_search` says which are unsafe."""
