@@ -210,7 +210,7 @@ ci-slow: player docs test-chosen
 
 # What has passed is kept in a folder that is named after the sources. Without git, nothing resumes.
 # The first parts use one processor each, so two run at a time, the longest first.
-PARTS := test-old-data test-wheel-versions pyright docs mypy player lint survey test-newest-python test-all test-nightly
+PARTS := test-old-programs test-old-data test-wheel-versions pyright docs mypy player lint survey test-newest-python test-all test-nightly
 ON_ALL_PROCESSORS := survey test-newest-python test-all test-nightly
 SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 

@@ -1,6 +1,6 @@
 # Tests of what users install and of what they have stored. The Makefile includes this file.
 
-.PHONY: wheel test-wheel test-wheel-versions test-newest-python test-old-data
+.PHONY: wheel test-wheel test-wheel-versions test-newest-python test-old-data test-old-programs
 
 WHEEL := build/wheel
 # The oldest and the newest Python that pyproject.toml names. An item may also be an interpreter.
@@ -35,3 +35,6 @@ test-newest-python:  ## the quick tests on Python 3.15, from PATH or made by mic
 
 test-old-data: $(READY_DEV)  ## earlier releases write objects and stores anew, today's code opens them, and their clusters are upgraded under load (about twenty minutes; needs the git history)
 	$(BIN)/python -m tests.old_data.generate $(if $(SEED),--seed $(SEED))
+
+test-old-programs: $(READY_DEV) kernels  ## the hosts, variants, examples, projects and public tests of earlier releases, on today's code (about an hour; needs the git history)
+	$(BIN)/python -m tests.old_programs.run
