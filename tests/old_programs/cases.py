@@ -37,6 +37,11 @@ class Case(NamedTuple):
     """What identifies it. A program that several releases have is run once."""
 
     @property
+    def must_pass(self):
+        """Whether it is one of ``KEPT``. These also show that the runner itself works."""
+        return any((release / self.file).exists() for release in KEPT.iterdir() if self.file)
+
+    @property
     def name(self):
         return f"{self.kind} {self.file}".strip()
 

@@ -71,7 +71,7 @@ def run_case(case, tree, environment, own):
         case "variant":
             return {case.name: run_python([HERE / "commands.py", file], file.parent, environment)}
         case "example":
-            words = ["-m", "ballotproof", "check", file.name, "--jobs=1"]
+            words = ["-m", "ballotproof", "check", file.name]
             with tempfile.TemporaryDirectory() as folder:  # an example is not in its package there
                 shutil.copytree(
                     file.parent, folder, dirs_exist_ok=True, ignore=lambda *_: ["__init__.py"]
@@ -120,7 +120,7 @@ def list_differences(case, run_today, run_then):
         today = run_today()
         if not is_check and all(x == PASSED for x, _ in today.values()):
             return []
-        then = run_then()
+        then = {} if case.must_pass else run_then()
         found = [
             (name, before, outcome, output)
             for name, (outcome, output) in today.items()
