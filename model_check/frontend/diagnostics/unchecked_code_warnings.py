@@ -228,6 +228,8 @@ def _warn_of_overrides_changing_decorator(classes: list[type[Any]]) -> Iterator[
         for base, value in hidden if new else ():
             if value is None:  # removed on purpose
                 break
+            if is_cluster(base) and is_users(base) and not is_users(value):
+                continue  # the contract has added it, and adds it again under another name
             old = getattr(value, "__kind__", None)
             if old not in (None, new, "constraint", "terminal"):
                 message = (

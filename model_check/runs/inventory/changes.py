@@ -82,17 +82,18 @@ def _list_members(role: type[Any], base: type[Any]) -> dict[str, Any]:
     own = [x for x in reversed(role.__mro__) if x not in base.__mro__]
     names = (name for cls in own for name in (*vars(cls), *annotated_names(cls)))
     members = {name: x for cls in own for name, x in vars(cls).items()}
-    return {x: members.get(x) for x in names if not x.startswith(("__", "_abc_"))}
+    hidden = {x for x in members if x.startswith(("__", "_abc_"))} - {"__post_init__"}
+    return {x: members.get(x) for x in names if x not in hidden}
 
 
 def _list_changes(role: type[Any], base: type[Any]) -> list[str]:
     """Return the members of a variant that the base or a host uses. Only they reach the others."""
     read = {name for x in reachable_functions(base) for name in names_in(x.__code__)}
-    used = {*read, *dir(base), *base.__dataclass_fields__, *NODE_SETTINGS}
+    used = {*read, *dir(base), *base.__dataclass_fields__, *NODE_SETTINGS, "__post_init__"}
     return [
         name
         for name, member in _list_members(role, base).items()
-        if name in used or isinstance(member, Contract)
+        if name in used or "getattr" in read or isinstance(member, Contract)
         if not _only_calls_super(name, member)
     ]
 

@@ -84,7 +84,7 @@ def on_request(self, request: Put | $New) -> None:
         $choice
     else:
         super().on_request(request)""",
-        ("self.numbered = max(self.numbered, 0)", "self.numbered = 0", "self.applied = 0"),
+        ("self.numbered = max(self.numbered, 0)", *["self.numbered = 0"] * 4, "self.applied = 0"),
     ),
     "other request": (
         "@record\nclass $New:\n$request_fields",
@@ -161,6 +161,8 @@ def apply(self, message: Entry) -> None:
         ("0", "self.applied"),
     ),
 }
+WEIGHTS = [{"notice": 1, "other request": 1}.get(x, 4) for x in sorted(FEATURES)]
+"""A bug of order or validity takes longer to show, since agreement has to be proved first."""
 
 COUNTS = "return all(self.nodes[n].applied >= 0 for n in Id)"
 MEMBERS = [
@@ -192,7 +194,8 @@ def write_files(seed):
     words = _describe_data(data)
     names, records = rng.sample(CLASS_NAMES, 3), rng.sample(RECORD_NAMES, 2)
     layout = rng.choice(["alone", "siblings", "combined", "combined", "mixin", "chain"])
-    kinds = rng.sample(sorted(FEATURES), 1 if layout == "alone" else 2)
+    kinds = rng.sample(sorted(FEATURES), 1 if layout == "alone" else 2, counts=WEIGHTS)
+    kinds = kinds if kinds != ["new output"] * 2 else ["new output", "leader"]
     if layout in ("combined", "mixin") and rng.random() < 0.4:
         kinds = ["request", "request"]
     faulty = rng.choice([None, *range(len(kinds)), *range(len(kinds))])

@@ -10,7 +10,7 @@ from itertools import product
 from types import SimpleNamespace
 from typing import get_args
 
-MOST_STEPS = 6
+MOST_STEPS = 12
 """Each planted bug shows within so many steps."""
 
 
