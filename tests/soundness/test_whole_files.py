@@ -98,7 +98,6 @@ def test_a_cluster_stands_only_for_those_that_run_its_nodes(more, expected, tmp_
         ("prove notice.py", 15, "snapshot=Restored"),
         ("check sequencer.py", 0, "agreement compares Done.command at each Done.number"),
         ("check quorum_size.py --no-grow", 15, "since nothing reads quorum_size"),
-        ("ci quorum_size.py", 15, "MyPaxos changes nothing in Paxos"),
     ],
 )
 def test_a_strict_pass_has_compared_all_of_the_contract(line, code, expected, folder, monkeypatch):
@@ -267,6 +266,12 @@ EDITS = {
         65,
         "the proof changes agreement",
     ),
+    "no change": (
+        "ci sequencer",
+        [("\nMODELS =", "class Same(Sequencer): ...\nMODELS =")],
+        15,
+        "Same changes nothing in Sequencer",
+    ),
     "no cluster": (
         "check sequencer",
         [("\nMODELS =", "class Spare(Node[Id, Done]): ...\nMODELS =")],
@@ -297,7 +302,7 @@ def test_what_no_stage_covers_is_named(line, edits, code, expected, folder, monk
     assert (found, expected in said) == (code, True), said
 
 
-@pytest.mark.parametrize("is_safe", [False, True])
+@pytest.mark.parametrize("is_safe", [False, pytest.param(True, marks=pytest.mark.slow)])
 def test_the_commands_agree_with_a_plain_search_on_generated_files(is_safe, sample, tmp_path):
     trials = list_trials(int(os.environ.get("BALLOTPROOF_SEED", "0")), is_safe=is_safe)
     for trial in islice(trials, (2 if sample else 8) // (1 + is_safe)):

@@ -122,9 +122,11 @@ def _list_monitors(cluster: type[Any], clause: str) -> list[Monitor]:
 def _state_obligations(
     finished: Proof, name: str, monitor: Monitor, uses: Uses, *, keeps_loops: bool
 ) -> VerificationConditions:
-    inherited = tuple(dict.fromkeys(x for lemmas in uses.values() for x in lemmas))
     cluster = monitor(finished.of)
     goals = [x for x in methods_of(cluster, "invariant") if x != "linearizable"]
+    if any(hasattr(finished.protocol, x) for x in goals):
+        uses = {}  # a goal must not count as established because a lemma has its name
+    inherited = tuple(dict.fromkeys(x for lemmas in uses.values() for x in lemmas))
     if inherited or keeps_loops:  # the goals stay silent about the ghost fields that this adds
         extended = monitor(finished.protocol)
         cluster = _restore_lemmas(extended, finished.protocol, keeps_loops=keeps_loops)

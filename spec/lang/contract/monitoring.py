@@ -304,8 +304,8 @@ def _combine(cluster: Any, suffix: str, monitors: list[Any], properties: list[An
     kinds = ("invariant", "step_invariant", "reachable", "refines")
     members: dict[str, Any] = {name: None for x in kinds for name in methods_of(cluster, x)}
     members = {k: x for k, x in members.items() if k != "linearizable"}
-    for name in (x for x in INVARIANTS.values() if hasattr(cluster, x)):  # the user has taken it
-        members[name] = next((getattr(x, name) for x in properties if hasattr(x, name)), None)
+    added = {k: x for cls in properties for k, x in methods_of(cls, "invariant").items()}
+    members |= {k: x for k, x in added.items() if hasattr(cluster, k)}  # the user has taken these
     model = cluster_of(*(node if x is role else x for x in description.roles))
     members["__module__"] = cluster.__module__
     made = type(cluster.__name__ + suffix, (*properties, cluster, model), members)

@@ -15,6 +15,7 @@ from ballotproof.model_check.checking.clause_plan import (
 )
 from ballotproof.model_check.discovery.discover import own_or_inherited_models
 from ballotproof.model_check.rounds.campaign import search_by_rounds
+from ballotproof.model_check.runs.proving.clause_proofs import state_clause
 from ballotproof.spec.lang.contract.binding import find_declaration
 from ballotproof.spec.lang.nodes.variants import cluster_for
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal
@@ -106,6 +107,14 @@ def test_the_monitor_of_validity_agrees_with_the_text():
     a, b = (monitor_model(replace(x, symmetry=False), ("validity",)) for x in (broken, correct))
     assert "applies_only_submitted violated" in check(a).headline
     assert check(b)
+
+
+@pytest.mark.critical
+def test_a_lemma_with_the_name_of_a_clause_is_not_taken_for_it():
+    model = replace(raft.MODELS[0], protocol=v.TakesName)
+    proof = Proof(name="any", protocol=v.TakesName, of=v.TakesName, instances=[model])
+    first = next(state_clause(proof, "order", {"receive": ("counts_its_outputs",)}))
+    assert (first.inherited, "counts_its_outputs" in first.goals) == ((), True)
 
 
 def test_a_dropped_clause_is_not_checked_and_is_named():

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from ballotproof import Const, Durable, record
+from ballotproof import Const, Durable, invariant, record
 from ballotproof.spec.nodes import multi_paxos, paxos
 from ballotproof.spec.nodes.raft import (
     Applied,
@@ -11,6 +11,7 @@ from ballotproof.spec.nodes.raft import (
     Id,
     Message,
     Raft,
+    RaftCluster,
     RaftRegister,
     Read,
     Role,
@@ -155,3 +156,9 @@ class Stalls(Raft):
 
 
 class StallsWithSnapshots(Stalls, RaftSnapshots): ...
+
+
+class TakesName(RaftCluster):
+    @invariant
+    def counts_its_outputs(self) -> bool:
+        return all(self.nodes[n].commit_index >= 0 for n in Id)
