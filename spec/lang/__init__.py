@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from .choices import all_values, functions, sequences, subsets, the
     from .fairness import strongly_fair, weakly_fair
     from .fault_assumptions import fair_loss, faults_end, no_loss, random_timing
-    from .lemmas import lemma
+    from .lemmas import Citations, lemma
     from .loop_invariants import loop_invariant
     from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
@@ -45,6 +45,7 @@ __all__ = [
     "AssumptionFails",
     "Bag",
     "BagNetwork",
+    "Citations",
     "Const",
     "Deadlocks",
     "Durable",

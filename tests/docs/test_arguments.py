@@ -20,6 +20,8 @@ TWINS = {
     "ben_or": ("if most(len(zeros)):", "if zeros:", "proposals_backed"),
     "tendermint": ("self.locked_round <= m.valid_round", "True", "prevotes_respect_locks"),
     "two_phase_commit": ("yes_record: Durable[bool]", "yes_record: bool", "votes_true"),
+    "stoppable": ("return any(j > slot and", "return any(j > slot + 1 and", "no_stop_before"),
+    "delos": ("sealed: Durable[frozenset[int]]", "sealed: frozenset[int]", "seals_last"),
 }
 """For each protocol of the gallery, an unsafe edit and a lemma that it breaks."""
 
@@ -42,7 +44,7 @@ def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly("caspaxos", "omnipaxos", "ben_or", "tendermint")
+@pytest.mark.nightly("caspaxos", "omnipaxos", "ben_or", "tendermint", "stoppable", "delos")
 @pytest.mark.parametrize("name", TWINS)
 def test_a_proof_of_the_gallery_is_certified_and_its_unsafe_twin_is_not_proved(name, tmp_path):
     shutil.copytree(HOW_TO / "gallery", tmp_path, dirs_exist_ok=True)

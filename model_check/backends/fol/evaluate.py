@@ -46,6 +46,7 @@ from .listings import ListingEncoder, Precedes
 from .loop_updates import LoopUpdates, simplify
 from .loops import NODE_LOOPS, REFUSAL, encode_loop, is_lookup
 from .multisets import Multiset
+from .named_dicts import NamedDicts
 from .named_formulas import NamedFormulas
 from .order_statistics import encode_kth_greatest
 from .random_choices import encode_random_choice
@@ -974,6 +975,11 @@ class SymbolicEvaluator:
     def extremum_encoder(self) -> ExtremumEncoder:
         """The functions that stand for ``max`` and ``min``."""
         return ExtremumEncoder(self.signature)
+
+    @cached_property
+    def named_dicts(self) -> NamedDicts:
+        """The symbols that stand for the dicts that steps compute."""
+        return NamedDicts(self.extremum_encoder)
 
     def _evaluate_end_of_sorted(self, e: n.Fold, env: SymbolicEnvironment) -> Value | None:
         """Encode the ``min`` or ``max`` of a slice of a sorted list, which is at one of its ends.

@@ -105,7 +105,7 @@ def execute_symbolically(
         SymbolicEnvironment(names, fields), (), tuple(facts), (), (), tuple(constants)
     )
     found = []
-    executor = _SymbolicExecutor(evaluator)
+    executor = _SymbolicExecutor(evaluator, action.name)
     ends = list(executor.execute_body(action.body, start))
     if executor.refusals:
         raise Unsupported("\n".join(executor.refusals))
@@ -183,8 +183,8 @@ _Step = n.Loop | _BranchTakenInLoop | _LocalAssignment | _BranchAssignments
 
 
 class _SymbolicExecutor:
-    def __init__(self, evaluator: SymbolicEvaluator) -> None:
-        self.ev = evaluator
+    def __init__(self, evaluator: SymbolicEvaluator, action: str) -> None:
+        self.ev, self.action = evaluator, action
         self.depth = 0  # of the loops that are being executed
         self.eager_attempts: int | None = None  # None outside an eager attempt
         self.refusals: dict[str, None] = {}
@@ -267,15 +267,28 @@ class _SymbolicExecutor:
                 fields = {**env.fields, s.field: self.ev.evaluate(s.value, env)}
                 if isinstance(fields[s.field], PartlyOrderedValue):
                     self.ev.raise_unsupported(s.value, POSITIONS)
-                return replace(run, env=replace(env, fields=fields))
+                return self.name_dicts(env, replace(run, env=replace(env, fields=fields)))
             case n.Branch():
                 return self.execute_branch(s, run, path)
             case n.Loop():
-                return self.execute_loop(s, run, path)
+                return self.name_dicts(env, self.execute_loop(s, run, path))
             case n.Choose() | n.EffectCall() | n.Return():
                 raise InternalError(f"{s.span}: a statement was not inlined")
             case _:
                 assert_never(s)
+
+    def name_dicts(self, before: SymbolicEnvironment, run: _ExecutionState) -> _ExecutionState:
+        """Name the large dicts that a statement outside all loops has computed."""
+        ev = self.ev
+        if self.depth or self.open_loops or not ev.signature.style.by_depth:
+            return run
+        owner = " ".join((self.action, *run.labels, "defined" * ev.collecting))
+        name = ev.wrap_to_skip_obligations(ev.named_dicts.name_changes)
+        named = {
+            x.name: name(before.fields[x.name], run.env.fields[x.name], x.sort, owner)
+            for x in ev.spec.fields
+        }
+        return replace(run, env=replace(run.env, fields={**run.env.fields, **named}))
 
     def execute_branch(self, s: n.Branch, run: _ExecutionState, path: Term) -> _ExecutionState:
         test = self.ev.evaluate_formula(s.test, run.env)

@@ -117,7 +117,8 @@ class EncodingOptions:
     ``by_reads`` replaces tags by the triggers of :mod:`.read_triggers`. ``by_positions`` then
     takes those of :mod:`.position_triggers`, and makes a case for each class of a drawn record.
     ``by_depth`` is for a solver that limits chains of instances: triggers may then loop, and a set
-    that would need many relations gets one sort of objects.
+    that would need many relations gets one sort of objects. It also names the dicts that a step
+    computes (:mod:`.named_dicts`).
     """
 
     order: str = "axioms"

@@ -48,6 +48,8 @@ class ThresholdEncoder:
         self.signature, self._assumed = signature, assumed
         self.found: dict[str, Threshold] = {}
         self.sizes: dict[Term, Region] = {}
+        self.links: dict[Function, list[Term]] = {}
+        """For the membership in a sort of quorums, the axioms that make them the majorities."""
         self._labels: dict[Term, str] = {ELECTORATE: "size"}
         self._measures: dict[str, Measure] = {}
         self.axiom = cache(self._encode_claim)
@@ -136,6 +138,27 @@ class ThresholdEncoder:
                 self.signature.laws[f] = list(map(self.axiom, claims))
         within = t.forall(every.binders, guard, body, every.patterns)
         return t.exists(some.binders, some.guard, within, some.patterns)
+
+    def equate_with_majorities(self, quorums: SubsetSort) -> None:
+        """Add the axioms that each quorum contains a majority, and each majority a quorum."""
+        measure, signature = self.measure(quorums.of), self.signature
+        majority = self.threshold(measure, 2, t.add(measure.total, ONE))
+        q, m = self._family("q", quorums), self._family("m", majority.sort)
+        a = self._family("a", quorums.of)
+
+        def is_in_quorum(x: Term) -> Term:
+            return signature.encode_quorum_membership(quorums, x, as_term(q.value))
+
+        member = is_in_quorum(as_term(a.value))
+        is_in_majority = self._member(majority, as_term(a.value), as_term(m.value))
+        within = t.forall(a.binders, t.conjunction((a.guard, member)), is_in_majority)
+        assert member.function is not None
+        self.links[member.function] = [
+            t.forall(q.binders, q.guard, self.encode_some_set_within(majority, is_in_quorum)),
+            t.forall(m.binders, m.guard, t.exists(q.binders, q.guard, within)),
+        ]
+        signature.laws[member.function] += self.links[member.function]
+        signature.unsaid.add(member.function)
 
     # -------------------------------------------------------------------------------- claims
     def _facts(self) -> tuple[Term, ...]:

@@ -22,11 +22,12 @@ from ...ir import walk
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from ..solving.handler_answers import Answer, HandlerAnswer, Quote
 from ..solving.queries import QueryEncoder
-from .goals import signed, signed_parts
-from .search import Failure
+from .advice import advise
+from .counterexamples import Failure
+from .goals import Subgoal, signed, signed_parts
 from .small_world import SmallWorld
 
-__all__ = ["explain_failure", "name_handler"]
+__all__ = ["explain_failure", "find_partial_expression", "name_handler"]
 
 ANY = "_"
 """Stands for a value that the query does not mention."""
@@ -49,8 +50,7 @@ def explain_failure(
     failure: Failure,
 ) -> HandlerAnswer:
     """Describe a failure of one case of an obligation's action, or of one without cases."""
-    if (world := failure.world) is not None:
-        world.shrink()
+    world = failure.world
     return HandlerAnswer(
         name_handler(cell, case),
         Answer.UNDECIDED if world is None else Answer.NOT_INDUCTIVE,
@@ -58,12 +58,12 @@ def explain_failure(
         () if case is None else (*dict.fromkeys(_list_tests(case, failure)),),
         () if world is None else (*_Printer(encoder, world).describe(cell, case),),
         failure.needed,
+        advise(encoder, cell, failure) if world is None else None,
     )
 
 
-def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Quote | None:
-    """Return the innermost expression of the lemma that has the wrong value, or may have."""
-    subgoal, world, _ = failure
+def _follow_origins(subgoal: Subgoal, world: SmallWorld | None) -> list[tuple[Term, bool]]:
+    """Return the subformulas that lead to a subgoal, and on to the part that a world refutes."""
     chain = [*subgoal.origins]
     while world is not None and chain:
         parts, needs_all = signed_parts(*chain[-1])
@@ -73,15 +73,27 @@ def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failur
         if (part := next(wrong, None)) is None:
             break
         chain.append(part)
+    return chain
+
+
+def find_partial_expression(
+    encoder: QueryEncoder, subgoal: Subgoal, world: SmallWorld | None
+) -> n.Expr | None:
+    """Return the expression that a failing subgoal of definedness is about."""
+    partial = {x: e for f, e in encoder.partial_expressions.items() for x in (f, *t.conjuncts(f))}
+    return next(
+        (partial[f] for f, _ in _follow_origins(subgoal, world)[::-1] if f in partial), None
+    )
+
+
+def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Quote | None:
+    """Return the innermost expression of the lemma that has the wrong value, or may have."""
     if cell.part is ObligationKind.DEFINED or cell.goal is None:
-        partial = {
-            x: e for f, e in encoder.partial_expressions.items() for x in (f, *t.conjuncts(f))
-        }
-        e = next((partial[f] for f, _ in chain[::-1] if f in partial), None)
-        if e is None:
+        if (e := find_partial_expression(encoder, failure.subgoal, failure.world)) is None:
             return None
         problem = describe_problem(e) or ""
         return Quote(str(e.span), text_of(e.span), False, problem, is_loop_invariant(e))
+    chain = _follow_origins(failure.subgoal, failure.world)
     own = {e.span for e in walk.subexpressions(cell.goal.body)}
     found = [
         (e, not is_true)
@@ -100,7 +112,7 @@ def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failur
 
 def _list_tests(case: SymbolicActionResult, failure: Failure) -> Iterator[Quote]:
     """Yield the tests of the handler whose outcome the counterexample or the subgoal fixes."""
-    subgoal, world, _ = failure
+    subgoal, world = failure.subgoal, failure.world
     assumed = (y for x in (*subgoal.path, *subgoal.premises) for y in (x, *t.conjuncts(x)))
     known = {y: value for x in assumed for y, value in ((x, t.TRUE), (t.negate(x), t.FALSE))}
 
@@ -111,7 +123,10 @@ def _list_tests(case: SymbolicActionResult, failure: Failure) -> Iterator[Quote]
         if test is t.FALSE or is_in_cluster_model(source.span) or not text_of(source.span):
             continue
         if evaluate(is_reached) is not t.FALSE and (value := evaluate(test)) in (t.TRUE, t.FALSE):
-            yield _quote(source.span, value is t.TRUE)
+            quote = _quote(source.span, value is t.TRUE)
+            if isinstance(source, n.IsNone) and source.span == source.of.span:
+                quote = Quote(quote.place, f"{quote.text} is None", quote.value)
+            yield quote
 
 
 def _quote(span: Span, value: bool) -> Quote:
@@ -210,24 +225,16 @@ class _Printer:
                 name = x.sort.name if isinstance(x, v.RecordValue) else ""
                 return f"{name}({', '.join(map(self.show, x.parts))})"
             case v.UnionValue():
-                return next((self.show(y) for when, y in x.cases if self._holds(when)), ANY)
+                record = next((y for when, y in x.cases if self._holds(when)), None)
+                shown = self.show(record)  # of a node, the query may mention only the role
+                return f"a {ir.untag(record.sort)}" if record and shown == ANY else shown
             case v.SeqValue() if (length := self._world.evaluate(x.length)) is not None:
                 items = (self.show(x.at(t.int_literal(i))) for i in range(length.value))
                 return f"[{', '.join(items)}]"
-            case v.SetValue() if self._list_families(x) or not [*v.element_families(x)]:
+            case v.SetValue() if self._world.list_families(x) or not [*v.element_families(x)]:
                 return f"{{{', '.join(self._list_elements(x))}}}"
             case _:
                 return ANY
 
     def _list_elements(self, x: v.SetValue) -> list[str]:
-        found = set()
-        for family in self._list_families(x):
-            for each in self._world.list_bindings(family.binders, family.guard):
-                if self._holds(t.substitute(family.guard, each)):
-                    found.add(self.show(v.substitute_in_value(family.value, each)))
-        return sorted(found)
-
-    def _list_families(self, x: v.SetValue) -> list[v.ElementFamily]:
-        """Return the parts of a set that the query mentions."""
-        known = self._world.declared.keys()
-        return [f for f in v.element_families(x) if known >= {*t.function_symbols_in(f.guard)}]
+        return sorted({*map(self.show, self._world.list_members(x))})

@@ -6,6 +6,8 @@ import random
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from ....spec.lang.model import Model
+from ....spec.lang.proof import Proof
 from ...answers.counterexample import behaviour_from_path
 from ...backends.interpret import Interpreter
 from ...explore.search import Path
@@ -15,7 +17,7 @@ from ...ir.any_order import depends_on_order
 from ..obligations.proof_obligations import VerificationConditions
 from ..vacuity_witnesses import InvariantViolation
 
-__all__ = ["find_breaking_run"]
+__all__ = ["find_breaking_run", "list_lawful_instances", "walk_randomly"]
 
 MOST_SUCCESSORS = 25_000
 """The walks of all instances together compute about this many successors."""
@@ -31,13 +33,12 @@ def find_breaking_run(
 
     **Errors** SpecError when an instance raises an error at run time.
     """
-    proof = conditions.proof
-    lawful = [x for x in proof.instances if all(proof.evaluate_assumptions(x).values())]
-    for model in (replace(x, lengths=None, integers=None) for x in lawful):
+    lawful = list_lawful_instances(conditions.proof)
+    for model in lawful:
         system = Interpreter(read_for_proof(model), model)
         if depends_on_order(system.spec):
             return None
-        for path in _walk(system, MOST_SUCCESSORS // len(lawful)):
+        for path in walk_randomly(system, MOST_SUCCESSORS // len(lawful)):
             if broken := system.broken_invariants(path.last, names):
                 short = _shorten(system, path, broken)
                 claims = tuple(system.broken_invariants(short.last, names))
@@ -45,7 +46,13 @@ def find_breaking_run(
     return None
 
 
-def _walk(system: Interpreter, budget: int) -> Iterator[Path]:
+def list_lawful_instances(proof: Proof) -> list[Model]:
+    """Return the instances that meet the assumptions, without bounds on their values."""
+    lawful = (x for x in proof.instances if all(proof.evaluate_assumptions(x).values()))
+    return [replace(x, lengths=None, integers=None) for x in lawful]
+
+
+def walk_randomly(system: Interpreter, budget: int) -> Iterator[Path]:
     """Yield prefixes of random walks. They prefer a reaction that is new, such as the first
     delivery of a message, so that a round often ends before the next timeout or restart."""
     rng, initial = random.Random(0), system.initial()

@@ -17,7 +17,15 @@ from ...backends.fol.hoisting import has_quantifier
 from ...backends.fol.signature import Signature
 from ...backends.fol.terms import Function, Term
 
-__all__ = ["Instance", "Subgoal", "join_subgoals", "signed", "signed_parts", "split_goal"]
+__all__ = [
+    "Instance",
+    "Subgoal",
+    "body_for",
+    "join_subgoals",
+    "signed",
+    "signed_parts",
+    "split_goal",
+]
 
 Instance = tuple[Term, tuple[Term, ...]]
 """A closed quantifier, and a constant for each of its variables."""
@@ -78,7 +86,7 @@ class Subgoal:
             if f.op == "forall" and [x.sort for x in constants] == [x.sort for x in f.binders]
         ]
         others = (x for x in t.conjuncts(lemma) if x.op != "forall")
-        return t.conjunction((*(_body_for(*x) for x in found), *others)), found
+        return t.conjunction((*(body_for(*x) for x in found), *others)), found
 
     def instantiate_up_to(self, hypothesis: Term, below: Function) -> tuple[Term, list[Instance]]:
         """Likewise for the hypothesis of an induction, which has the goal's own variables. Those
@@ -91,7 +99,7 @@ class Subgoal:
                 if f.binders not in own:
                     return t.TRUE
                 found.append((f, own[f.binders]))
-                return fix(_body_for(*found[-1]))
+                return fix(body_for(*found[-1]))
             if f.op == "implies":
                 return t.implies(f.args[0], fix(f.args[1]))
             return t.conjunction(map(fix, f.args)) if f.op == "and" else f
@@ -99,7 +107,7 @@ class Subgoal:
         return fix(hypothesis), found
 
 
-def _body_for(quantifier: Term, constants: Sequence[Term]) -> Term:
+def body_for(quantifier: Term, constants: Sequence[Term]) -> Term:
     return t.substitute(quantifier.args[0], dict(zip(quantifier.binders, constants, strict=True)))
 
 
@@ -123,7 +131,7 @@ def signed_parts(f: Term, is_true: bool) -> tuple[list[tuple[Term, bool]], bool]
 
 
 def split_goal(goal: Term, signature: Signature) -> list[Subgoal]:
-    """Return subgoals that are all valid exactly if the goal is."""
+    """Return subgoals that are all valid exactly if the goal is. Some may be plainly true."""
 
     def split(f: Term, is_true: bool, outer: Subgoal) -> Iterator[Subgoal]:
         here = replace(outer, origins=(*outer.origins, (f, is_true)))
@@ -155,7 +163,7 @@ def split_goal(goal: Term, signature: Signature) -> list[Subgoal]:
             last = next(x for x in reversed(parts) if _can_split(*x))
             yield from split(*last, assuming(t.negate(signed(*x)) for x in parts if x is not last))
 
-    return [x for x in split(goal, True, Subgoal(goal)) if x.formula is not t.TRUE]
+    return [*split(goal, True, Subgoal(goal))]
 
 
 @cache

@@ -25,12 +25,13 @@ from ...backends.fol import terms as t
 from ...backends.fol.signature import Signature
 from ...backends.fol.solver import Problem, SolverAnswer
 from ...backends.fol.terms import Function, Term
+from ...ir.sorts import ElementSort
 from .goals import signed, signed_parts
 from .ground_solver import GroundSolver
 from .orders import is_order, orders_in
 from .partial_model import NEVER, OPERATORS, PartialModel, Violation
 
-__all__ = ["GroundInstance", "InstanceSearch", "hide_quantifiers"]
+__all__ = ["GroundInstance", "InstanceSearch", "any_element", "hide_quantifiers"]
 
 # The rank of a violation is its cost plus these penalties. They were tuned on the hard subgoals of
 # the gallery and of tests/data/written_proofs; an atom that the model leaves open costs 10.
@@ -42,6 +43,8 @@ NEW_ELEMENT = 15
 """For an instance that names a new node, message or quorum, to which every lemma then applies."""
 UNLIKELY = 8
 """For a lemma that is neither cited nor has just been used."""
+UNMENTIONED = 3
+"""The generation of an element that no formula mentions."""
 
 WINDOW = 10
 """A round looks this far above the best rank of the last one, and further if it finds too few."""
@@ -110,6 +113,8 @@ class InstanceSearch:
             x.sort for _, f in self.problem for q in _quantifiers_in(f) for x in q.binders
         )
         self._roots = [t.enum_member(x, y) for y in sorts for x in signature.enums.get(y, ())]
+        elements = (x for x in sorts if isinstance(signature.sorts.get(x), ElementSort))
+        self._plain_sorts = {x for x in elements if not x.endswith("/object")}
         # In reverse, so that the goal's terms stand for their values.
         for (name, f), (_, given) in zip(self.problem[::-1], problem[::-1], strict=True):
             self._solver.add(f)
@@ -262,6 +267,9 @@ class InstanceSearch:
             else:
                 unwitnessed.append(x)
         self._own_work += WORK_PER_TERM * len(seen)
+        # No sort is empty, so a lemma about all elements says something even if the goal has none.
+        for x in map(any_element, sorted(self._plain_sorts - {x.sort for x in seen})):
+            self._generations[x], seen[x] = UNMENTIONED, None
         age = self._generations.__getitem__
         terms = sorted((x for x in seen if x.op in ("app", "member", "+", "-")), key=age)
         self._model.load({x: PER_GENERATION * age(x) for x in terms}, self._evaluate)
@@ -279,6 +287,11 @@ class InstanceSearch:
         reasons = [y for y, sign in parts if self._evaluate(y) is sign]
         if not any(y in seen for y in reasons):
             yield reasons[0]
+
+
+def any_element(sort: str) -> Term:
+    """Return the constant that stands for an element of which nothing is known."""
+    return t.apply_function(Function(f"{sort}.any", (), sort))
 
 
 @cache

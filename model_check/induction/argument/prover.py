@@ -15,6 +15,7 @@ from graphlib import CycleError, TopologicalSorter
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.source import class_span
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.solver import cvc5_version
 from ...ir import nodes as n
@@ -22,12 +23,15 @@ from ...native.machine.cache import hash_key_parts
 from ..bounded.cores import NOT_INDUCTIVE
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.cache import CachedProof, JsonCache, hash_obligation_inputs, hash_property
-from ..solving.handler_answers import Answer, HandlerAnswer
+from ..solving.handler_answers import Answer, HandlerAnswer, Obstacle
 from ..solving.prover import RESOURCES, TIME_LIMIT, ObligationResult, Problem, ProofStatus, Prover
 from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
+from .counterexamples import Judge
 from .explanation import explain_failure, name_handler
+from .fitting import FittedWorlds
 from .partial_model import PartialModel
+from .python_replay import is_true_counterexample
 from .query_cache import QueryCache
 from .search import MODELS, ProofSearch
 
@@ -51,17 +55,27 @@ def find_edited_lemmas(conditions: VerificationConditions, *, cache: bool) -> tu
     return tuple(x for x in now if now[x] != last.get(x))
 
 
+def _has_had_full_effort(result: ObligationResult) -> bool:
+    given = [x.advice.obstacle for x in result.handlers if x.advice is not None]
+    return bool(given) and not {Obstacle.LITTLE_EFFORT, Obstacle.ARITHMETIC}.issuperset(given)
+
+
 @dataclass
 class ArgumentProver(Prover):
     """The prover for a class with a ``@lemma``, and for ``Proof(triggers="automatic")``."""
 
     uses_cache: bool = False
     _is_brief: bool = False
+    _may_persist: bool = True
+    """False once an obligation is undecided in spite of the longest attempts."""
     _refusals: dict[str, bool] = field(default_factory=dict)
     _held: Mapping[str, ObligationResult] = field(default_factory=dict)
-    """The results of the first round, during the second."""
+    """The results of the earlier rounds. Those that fail are only kept during a brief one."""
     _begun: dict[tuple[object, ...], ProofSearch] = field(default_factory=dict)
     """The searches of the first round for the obligations that it has left open."""
+
+    _related: dict[tuple[str, int], set[str]] = field(default_factory=dict)
+    """For each case of an action, the lemmas of the proofs that have needed a second round."""
 
     def prove(
         self,
@@ -73,22 +87,34 @@ class ArgumentProver(Prover):
         lemma that does not follow has only the latter.
 
         The first round is brief. If it finds a counterexample, the author must change the draft,
-        and a long search for the other proofs would only delay that.
+        and a long search for the other proofs would only delay that. The author's own lemmas get
+        both rounds before any that are inherited.
         """
         self._in_haste = True  # so that workers start only if there is enough to do
-        self._is_brief, self._held = True, {}
+        self._is_brief, self._held, self._may_persist = True, {}, True
         if refused := {x.action_label for x in cells if self._is_refused(x)}:  # to be mended first
-            own = (x for x in cells if x.action_label in refused)
+            first = (x for x in cells if x.action_label in refused)
             return {
-                x.name: self.trivial_or_cached_result(x) or self.prove_obligation(x) for x in own
+                x.name: self.trivial_or_cached_result(x) or self.prove_obligation(x) for x in first
             }
-        found = self._prove_round(cells, report)
-        self._is_brief = False
-        if self._needs_second_round(found):
-            self._held, self._implied, self._positions = found, {}, {}
-            found = self._prove_round(cells, report)
-        self._held, self._begun = {}, {}
+        found: dict[str, ObligationResult] = {}
+        own = [x for x in cells if x.property_name not in self._inherited]
+        for some in (own, cells) if 0 < len(own) < len(cells) else (cells,):
+            for self._is_brief in (True, False):
+                if self._is_brief or self._needs_second_round(found):
+                    self._held, self._implied, self._positions = found, {}, {}
+                    found = self._prove_round(cells, some, report)
+        self._is_brief, self._held, self._begun = False, {}, {}
         return found
+
+    @cached_property
+    def _inherited(self) -> set[str]:
+        """The invariants that the author takes from the proof of a base, and cites nothing for."""
+        conditions = self.conditions
+        home = class_span(conditions.proof.protocol)
+        own = {*conditions.justifications, *conditions.citations, *conditions.goals}
+        foreign = (x.name for x in conditions.invariants if x.span.file != home.file)
+        return set(foreign) - own
 
     def _is_refused(self, cell: ProofObligation) -> bool:
         """Whether an obligation is about a step that has no first-order form."""
@@ -119,17 +145,20 @@ class ArgumentProver(Prover):
 
     def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
         held = self._held.get(cell.name)
-        if (
-            held
-            and held.status is ProofStatus.PROVED
-            and self.is_lemma_use_non_circular(cell, held.lemmas)
-        ):
+        if held and held.status is ProofStatus.PROVED:
+            if self.is_lemma_use_non_circular(cell, held.lemmas):
+                return held
+        elif held and held.handlers and (self._is_brief or _has_had_full_effort(held)):
             return held
         return super().trivial_or_cached_result(cell)
 
     def _prove_round(
-        self, cells: Sequence[ProofObligation], report: Callable[[ObligationResult], None] | None
+        self,
+        every: Sequence[ProofObligation],
+        cells: Sequence[ProofObligation],
+        report: Callable[[ObligationResult], None] | None,
     ) -> dict[str, ObligationResult]:
+        """Derive what can be derived among ``every`` obligation, and answer the ``cells``."""
         found: dict[str, ObligationResult] = {}
 
         def add(result: ObligationResult) -> None:
@@ -137,13 +166,15 @@ class ArgumentProver(Prover):
             if report is not None:
                 report(result)
 
-        implications = dict(self._derive_lemmas(cells, add))
+        implications = dict(self._derive_lemmas(every, add))
         waiting = []
         for cell in cells:
             if cell.part not in BY_STEPS or cell.property_name not in self._implied:
                 waiting.append(cell)
             elif (why := implications[cell.property_name]).status.holds:
                 add(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=why.lemmas))
+        order = self.conditions.invariant_order_indices
+        waiting.sort(key=lambda x: order.get(x.property_name, len(order)))  # lemma by lemma
         for result in self._prove_all(waiting):
             add(result)
         failing = {x.property_label for x in waiting if not found[x.name].status.holds}
@@ -151,8 +182,8 @@ class ArgumentProver(Prover):
             if name in failing and not self._is_guess(name):
                 add(why)
         self._require_no_circle(cells, found)
-        order = [*(x.name for x in implications.values()), *(x.name for x in cells)]
-        return {name: found[name] for name in order if name in found}
+        names = [*(x.name for x in implications.values()), *(x.name for x in cells)]
+        return {name: found[name] for name in names if name in found}
 
     # ------------------------------------------------------------------------ within one state
     def _derive_lemmas(
@@ -239,6 +270,8 @@ class ArgumentProver(Prover):
     def _list_citations(self, claim: n.Property | None, obligation: str) -> list[str]:
         """Return the lemmas that a decorator names, and those of an inherited hint or docstring."""
         conditions, name = self.conditions, claim.name if claim else ""
+        if name in conditions.citations:
+            return [*conditions.citations[name]]
         written = conditions.proof.lemmas
         hinted = written.get(obligation) or written.get(name, ())
         if (why := conditions.justifications.get(name)) is not None:
@@ -255,6 +288,7 @@ class ArgumentProver(Prover):
         for a lemma whose citations are not theirs to edit, such as an inherited one."""
         written = self.conditions.justifications
         cited = {name for x in written.values() for name in x.cites}
+        cited.update(*self.conditions.citations.values())
         names = [x for x in written if written[x].is_derived and x not in cited]
         return [*names, *(f"{x}'" for x in names)]
 
@@ -268,6 +302,10 @@ class ArgumentProver(Prover):
     @cached_property
     def _model(self) -> PartialModel:
         return PartialModel()
+
+    @cached_property
+    def _fitted(self) -> FittedWorlds:
+        return FittedWorlds(self.conditions.proof)
 
     def prove_obligation(
         self, cell: ProofObligation, among: Sequence[str] | None = None
@@ -293,7 +331,11 @@ class ArgumentProver(Prover):
     def _answer_queries(self, cell: ProofObligation, queries: Sequence[Query]) -> ObligationResult:
         encoder, settings = self.encoder_for_options(BY_DEPTH), self.settings
         is_guess = cell.part is ObligationKind.IMPLIED and self._is_guess(cell.property_name)
-        cited = self._list_citations(cell.goal, cell.name)
+        is_definedness = cell.part is ObligationKind.DEFINED
+        premises = self.conditions.list_premises(
+            "defined" if is_definedness else cell.property_name
+        )
+        cited = [*premises, *self._list_citations(cell.goal, cell.name)]
         cited += [f"{x}'" for x in cited]
         answers: dict[str, HandlerAnswer] = {}
         used, work, problems = set[str](), 0, list[Problem]()
@@ -313,24 +355,34 @@ class ArgumentProver(Prover):
             before = {x: partial(encoder.encode_pre_state_invariant, x) for x in query.hypotheses}
             lemmas, is_known = self._queries.look_up(query, before | later)
             if not is_known:
+                related = self._related.setdefault((cell.action_label, query.case), set())
+                is_true = partial(is_true_counterexample, encoder, cell, case, query.hypotheses)
                 start = partial(
                     ProofSearch, self.encoder_for_options, query, settings,
                     own=cell.property_name, cited=[*cited, *lemmas], later=later,
-                    hints=[*used, *self._uncited_steps],
+                    hints=[*used, *self._uncited_steps], premises=premises,
+                    division=None if is_definedness else encoder.hints_of(cell.property_name, case),
+                    judge=Judge(self._fitted, is_true), related=related,
                     induction=encoder.induction_of(cell), model=self._model,
                 )  # fmt: skip
                 key = (cell.name, query.case, *before, *later)
                 search = begun[key] = self._begun.get(key) or start()
+                is_brief = self._is_brief or not settings.thorough
                 failure = search.run(
-                    is_brief=self._is_brief or not settings.thorough, is_guess=is_guess
+                    is_brief=is_brief,
+                    is_guess=is_guess,
+                    may_persist=self._is_worth_persisting(cell),
                 )
                 work += search.work
                 if failure is not None:
                     if search.is_late and failure.world is None:
                         return ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
+                    self._may_persist &= is_brief or self._has_other_way(cell)
                     answers[handler] = explain_failure(encoder, cell, case, failure)
                     continue
                 lemmas = search.used
+                if search.is_hard:
+                    related.update(search.proved[-1].used)
                 self._queries.add(query, before | later, lemmas)
                 problems += [x.problem for x in search.proved]
                 seeds = [x for x in seeds if start(seed=x).run() is None]
@@ -344,6 +396,14 @@ class ArgumentProver(Prover):
             )
         stable = (len(seeds), settings.seeds) if settings.seeds else None
         return replace(self._build_result(cell, used, work, problems), stable=stable)
+
+    def _has_other_way(self, cell: ProofObligation) -> bool:
+        """Whether this is the attempt to derive an invariant that steps may preserve instead."""
+        return cell.part is ObligationKind.IMPLIED and not self._is_derived(cell.property_name)
+
+    def _is_worth_persisting(self, cell: ProofObligation) -> bool:
+        """The earlier round has a result for such an attempt only if the steps have failed."""
+        return self._may_persist and (not self._has_other_way(cell) or cell.name in self._held)
 
     def _build_result(
         self, cell: ProofObligation, used: set[str], work: int, problems: Sequence[Problem]

@@ -32,6 +32,7 @@ class QueryCache:
         # A proof may use an axiom that only an unused lemma has brought in. Axioms follow from the
         # sorts and the assumptions, which are among the facts of every query.
         sorts = sorted(repr(astuple(x)) for x in encoder.conditions.spec.sorts)
+        sorts += [x.name for x in encoder.conditions.majorities]
         self._shared = hash_key_parts([encoder_source_hash(), z3_version(), *sorts])
 
     def look_up(self, query: Query, available: Available) -> tuple[list[str], bool]:

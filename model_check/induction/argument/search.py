@@ -3,8 +3,11 @@
 1. Try the whole goal briefly, and otherwise split it (:mod:`.goals`).
 2. Try each subgoal by E-matching, from the lemmas that are cited or that proved its neighbours.
 3. Try it from all lemmas, with instances that are chosen by models (:mod:`.instantiation`).
-4. Solve it in a small world. That refutes it, or shows which lemmas it needs; try those.
-5. Repeat with a larger world and higher limits, for each path through the handler.
+4. Divide it by the author's cases and witness (:mod:`.division`), and begin again with each part.
+5. Solve it in a small world (:mod:`.counterexamples`). That refutes it, or shows lemmas to try.
+6. Try it with shared helpers left opaque, and with the full effort from the cited lemmas alone.
+7. Repeat with larger worlds and higher limits, for each path through the handler.
+8. Try the cited lemmas without one of them, and at last all lemmas with the full effort.
 
 E-matching is limited in depth, so no choice of triggers can loop. An attempt only drops or weakens
 hypotheses, or adds their instances, and only Z3's "unsat" for every size counts as a proof.
@@ -13,9 +16,9 @@ hypotheses, or adds their instances, and only Z3's "unsat" for every size counts
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from itertools import groupby, islice
 from typing import NamedTuple
 
@@ -26,14 +29,18 @@ from ...backends.fol.smtlib import sorts_in
 from ...backends.fol.solver import SolverAnswer, solve_to_depth
 from ...backends.fol.terms import Term
 from ..obligations.induction_rule import InductionStep
+from ..solving.handler_answers import Obstacle
 from ..solving.prover import RESOURCES, Problem, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import BY_DEPTH
+from .counterexamples import SINGLE, SMALL, TINY, Failure, Judge, WorldSearch
+from .division import divide_by_hints
 from .goals import Instance, Subgoal, join_subgoals, split_goal
 from .instantiation import GroundInstance, InstanceSearch, hide_quantifiers
+from .opaque_helpers import hide_shared_helpers
 from .orders import embed_orders
 from .partial_model import PartialModel
-from .small_world import LEMMA, Bounds, SmallWorld
+from .small_world import LEMMA
 
 __all__ = [
     "ALL_TERMS",
@@ -42,7 +49,6 @@ __all__ = [
     "THOUSAND",
     "WITNESSES",
     "Attempt",
-    "Failure",
     "ProofSearch",
     "ProvedSubgoal",
 ]
@@ -57,13 +63,11 @@ MODELS = replace(BY_DEPTH, by_reads=False, by_positions=False)
 """Without our triggers, for instances that are chosen by models."""
 
 THOUSAND = 1_000
-SINGLE, TINY, SMALL = Bounds(0, 1, 2), Bounds(0, 2, 2), Bounds(0, 3, 3)
-REAL_WORLDS = {
-    SINGLE: (Bounds(1, 1, 2),),
-    TINY: (Bounds(2, 2, 2), Bounds(1, 2, 2), Bounds(3, 2, 4)),
-    SMALL: (Bounds(1, 3, 4), Bounds(3, 3, 4), Bounds(4, 2, 4)),
-}
-"""Where a counterexample with real quorums is looked for. It takes four nodes to have a liar."""
+BRIEF, MODERATE, FULL = 1_000, 4_000, 20_000
+"""The efforts of a search for instances. The last takes five to fifteen seconds."""
+MOST_SUBSETS = 8
+MOST_PAUSED = 6
+"""This many searches for instances are kept, so that more effort continues them."""
 BATCH, RECENT = 8, 4
 """How many subgoals are tried together, and how many lend their lemmas to the next one."""
 MOST_PATH_SPLITS = 5
@@ -94,19 +98,13 @@ class ProvedSubgoal(NamedTuple):
     """If they were chosen by models: each instance, and whether it is in the unsat core."""
 
 
-class Failure(NamedTuple):
-    """A subgoal that is not proved: a ``world`` refutes it, or it is undecided. ``needed`` are the
-    lemmas from which it follows in the largest world that was solved."""
-
-    subgoal: Subgoal
-    world: SmallWorld | None = None
-    needed: tuple[str, ...] | None = None
-
-
 class ProofSearch:
     """The search for one query. ``own`` names the lemma that a step is to preserve. The lemmas
     in ``cited`` probably help, and those in ``hints`` may.
-    ``later`` encodes, on demand, each that may be assumed after the step.
+    ``premises`` are those that the author has cited, and ``division`` is the lemma with its cases
+    and witness. ``later`` encodes, on demand, each lemma that may be assumed after the step.
+    ``related`` are the lemmas of hard proofs about the same handler; the caller may add more.
+    Without a ``judge``, no counterexample is returned.
 
     After :meth:`run`, ``proved`` has the subgoals, and ``work`` is what Z3 has spent.
     """
@@ -120,6 +118,10 @@ class ProofSearch:
         own: str,
         cited: Iterable[str],
         hints: Iterable[str] = (),
+        premises: Sequence[str] = (),
+        related: Collection[str] = (),
+        division: Term | None = None,
+        judge: Judge | None = None,
         later: Mapping[str, Callable[[], Term]] = {},
         induction: InductionStep | None = None,
         model: PartialModel | None = None,
@@ -137,8 +139,26 @@ class ProofSearch:
         self._hints = {*self._cited, *hints}
         self._signature = encoders(BY_DEPTH).signature
         self._failed: dict[tuple[object, ...], tuple[int, int]] = {}
+        available = {x.removesuffix("'") for x in (*query.hypotheses, *later)} - {own}
+        self._premises, self._division = [x for x in premises if x in available], division
+        self._related = related
+        self._worlds = WorldSearch(encoders(MODELS), query, self._resources_in_time, judge)
+        self._paused: dict[tuple[object, ...], InstanceSearch] = {}
+        self._saturated: set[tuple[Subgoal, frozenset[str]]] = set()
+        """The subgoals, each with lemmas of which no instance excludes the solver's model."""
         self.proved: list[ProvedSubgoal] = []
-        self.work = 0
+        self.opened: dict[Instance, None] = {}
+        """The quantifiers that splitting has given Skolem constants, the outer ones first."""
+        self._work = 0
+
+    @property
+    def work(self) -> int:
+        return self._work + self._worlds.work
+
+    @property
+    def is_hard(self) -> bool:
+        """Whether a brief run has left subgoals."""
+        return bool(self._left)
 
     @property
     def used(self) -> list[str]:
@@ -146,18 +166,22 @@ class ProofSearch:
         names = {name for x in self.proved for name in x.used}
         return sorted(names if self._induction is None else names - {self._own})
 
-    def run(self, *, is_brief: bool = False, is_guess: bool = False) -> Failure | None:
+    def run(
+        self, *, is_brief: bool = False, is_guess: bool = False, may_persist: bool = True
+    ) -> Failure | None:
         """Prove the query, or return what fails. A run that ``is_brief`` leaves the hard subgoals
-        for the next call. If the query ``is_guess``, no counterexample is looked for.
+        for the next call. If the query ``is_guess``, no counterexample is looked for. The longest
+        attempts are made only if it ``may_persist``.
 
-        A counterexample may be spurious. With raised limits, it stands only if all attempts fail.
+        With raised limits, a counterexample stands only if all attempts fail: that of a step
+        through a loop with an invariant cannot be confirmed in Python.
         """
         if self._left is None:
             self._left = self._list_failures(is_guess=is_guess)
         refuted = next((x for x in self._left if x.world is not None), None)
         if is_brief or is_guess or (refuted and not self._doubts_worlds):
-            return refuted or next(iter(self._left), None)
-        failure = next(filter(None, map(self._decide, self._left)), None)
+            return refuted or next((x._replace(needed=None) for x in self._left), None)
+        failure = next(filter(None, (self._decide(x, may_persist) for x in self._left)), None)
         return failure and (refuted or failure)
 
     def _list_failures(self, *, is_guess: bool) -> list[Failure]:
@@ -165,38 +189,83 @@ class ProofSearch:
         left: list[Failure] = []
         if self._try(Subgoal(self.query.goal), self._list_first_attempts()):
             return left
-        for subgoal in self._list_subgoals():
-            if self._try_briefly(subgoal):
-                continue
+        for subgoal in self._list_hard_subgoals():
             if is_guess:
                 return [Failure(subgoal)]
-            failure = self._look_for_counterexample(TINY, subgoal)
+            if self._try_premises(subgoal, self._premises, 2 * BRIEF):
+                continue
+            failure = self._worlds.look_in(TINY, subgoal)
             if failure.world is None and not left and self._try_with(subgoal, failure.needed, 400):
                 continue
+            failure = self._worlds.look_in_fitted(failure, is_brief=True)
             if failure.world is None:  # code such as "any other node" may fail only on one
-                single = self._look_for_counterexample(SINGLE, subgoal)
+                single = self._worlds.look_in(SINGLE, subgoal)
                 failure = failure if single.world is None else single
             if failure.world is not None and not self._doubts_worlds:
                 return [failure]
             left.append(failure)  # a counterexample to another subgoal would say more
         return left
 
+    def _list_hard_subgoals(self) -> Iterator[Subgoal]:
+        for subgoal in (x for x in self._list_subgoals() if not self._try_briefly(x)):
+            hinted = self._division
+            parts = [] if hinted is None else divide_by_hints(subgoal, hinted, self._signature)
+            hard = (x for x in self._drop_trivial(parts) if not self._try_briefly(x))
+            yield from hard if parts else [subgoal]
+
+    def _drop_trivial(self, subgoals: Sequence[Subgoal]) -> list[Subgoal]:
+        self.opened |= {x: None for subgoal in subgoals for x in subgoal.opened}
+        return [x for x in subgoals if x.formula is not t.TRUE]
+
     def _try_briefly(self, subgoal: Subgoal) -> bool:
         if self._try(subgoal, self._list_likely_attempts(subgoal)):
             return True
-        return self.try_instances(subgoal, [*self.query.hypotheses, *self._later], 1_000)
+        return self.try_instances(subgoal, [*self.query.hypotheses, *self._later], BRIEF)
 
     def _try_with(self, subgoal: Subgoal, needed: Iterable[str] | None, effort: int) -> bool:
-        """Try the lemmas that a small world has needed, or without those all that may help."""
+        """Try the cited lemmas, and then those that a small world has needed, or without those all
+        that may help."""
         names = {self._own, *(self._hints if needed is None else needed)}
-        return self.try_instances(subgoal, names, 4 * effort) or self._try(
-            subgoal, self._list_attempts(subgoal, names, effort)
+        return (
+            self._try_premises(subgoal, self._premises, 4 * effort)
+            or self.try_instances(subgoal, names, 4 * effort)
+            or self._try(subgoal, self._list_attempts(subgoal, names, effort))
+        )
+
+    def _try_premises(self, subgoal: Subgoal, premises: Sequence[str], effort: int) -> bool:
+        """Try exactly these lemmas: before the step, and then also after it."""
+        before = {self._own, *premises}
+        both = before | ({f"{x}'" for x in premises} & self._later.keys())
+        return bool(premises) and (
+            self.try_instances(subgoal, before, effort if both == before else effort // 2)
+            or (both != before and self.try_instances(subgoal, both, effort))
+        )
+
+    def _try_related(self, subgoal: Subgoal) -> bool:
+        """Try the lemmas of the other hard proofs about this handler: they share its argument."""
+        names = {self._own, *self._premises, *self._related}
+        return bool(self._related) and self.try_instances(subgoal, names, MODERATE)
+
+    def _try_subsets(self, subgoal: Subgoal) -> bool:
+        """Leave out each cited lemma in turn. One that is not needed can stall the solver."""
+        for name in self._premises[::-1][:MOST_SUBSETS]:
+            fewer = {self._own, *self._premises} - {name}
+            if self.try_instances(subgoal, fewer, MODERATE):
+                return True
+        return False
+
+    def _try_opaquely(self, subgoal: Subgoal) -> bool:
+        """Hide the helpers about quorums that the lemmas share, and then all shared helpers."""
+        names = {self._own, *self._premises} if self._premises else self.query.hypotheses
+        return any(
+            self.try_instances(subgoal, names, BRIEF, opaque=partial(hide_shared_helpers, sorts=x))
+            for x in (self._signature.subsets, None)
         )
 
     def _list_subgoals(self) -> Iterator[Subgoal]:
         """Split the goal. Most subgoals take less time than a call of Z3, so neighbours are first
         tried together; yield the others."""
-        every = split_goal(self.query.goal, self._signature)
+        every = self._drop_trivial(split_goal(self.query.goal, self._signature))
         for _, group in groupby(every, lambda x: x.opened[:1]):
             while batch := [*islice(group, BATCH)]:
                 joined = join_subgoals(batch)
@@ -204,29 +273,65 @@ class ProofSearch:
                 if len(batch) <= 2 or not self._try(joined, [attempt]):
                     yield from batch
 
-    def _decide(self, failure: Failure) -> Failure | None:
-        subgoal, _, needed = failure
+    def _decide(self, failure: Failure, may_persist: bool) -> Failure | None:
+        subgoal, needed, every = failure.subgoal, failure.needed, self.query.hypotheses
         self._hints.update(needed or ())
         is_tried = self._left is not None and failure is self._left[0]
-        if not is_tried and self._try_with(subgoal, needed, 400):
+        if (
+            self._try_opaquely(subgoal)
+            or (not is_tried and self._try_with(subgoal, needed, 400))
+            or self.try_instances(subgoal, every, MODERATE)
+            or self._try_related(subgoal)
+        ):
             return None
-        if self.try_instances(subgoal, self.query.hypotheses, 4_000):
-            return None
-        small = self._look_for_counterexample(SMALL, subgoal)
+        small = self._worlds.look_in(SMALL, subgoal)
         if small.world is not None and not self._doubts_worlds:
             return small
+        if self._try_premises(subgoal, self._premises, FULL if may_persist else MODERATE):
+            return None
         needed = small.needed or needed
-        for path in self._list_hard_paths(subgoal):
-            if not (
-                (path.path and self._try_briefly(path))
-                or self._try_with(path, self._find_needed_lemmas(path) or needed, 1_200)
-                or self._try(path, self._list_last_attempts())
-            ):
-                return small if small.world is not None else Failure(path, None, needed)
-        return None
+        paths = (x for x in self._list_hard_paths(subgoal) if not self._try_path(x, needed))
+        if (hard := next(paths, None)) is None:
+            return None
+        if small.needed is not None:  # otherwise further worlds will hardly get an answer
+            small = self._worlds.look_in_fitted(small, is_brief=False)
+        if small.world is None and may_persist:
+            if self._try_subsets(subgoal) or self.try_instances(subgoal, every, FULL):
+                return None
+            while hard.path and self._persist_on_path(hard):
+                if (hard := next(paths, None)) is None:
+                    return None
+            small = self._worlds.look_in_fitted(small, is_brief=False)
+        return self._diagnose(subgoal, hard, may_persist) if small.world is None else small
 
-    def _find_needed_lemmas(self, path: Subgoal) -> tuple[str, ...] | None:
-        return self._solve_small_world(TINY, path).needed if path.path else None
+    def _try_path(self, path: Subgoal, needed: Iterable[str] | None) -> bool:
+        if path.path and self._try_briefly(path):
+            return True
+        own = self._worlds.solve(TINY, path).needed if path.path else None
+        return self._try_with(path, own or needed, 1_200) or self._try(
+            path, self._list_last_attempts()
+        )
+
+    def _persist_on_path(self, path: Subgoal) -> bool:
+        if self._premises:
+            return self._try_premises(path, self._premises, FULL)
+        return self.try_instances(path, self.query.hypotheses, FULL)
+
+    def _diagnose(self, subgoal: Subgoal, hard: Subgoal, has_persisted: bool) -> Failure:
+        """Say why a subgoal is undecided. ``hard`` is its first path that is not proved."""
+        needed = self._worlds.find_advisable_core(subgoal)
+        every = self.query.hypotheses.keys()
+        if subgoal in self._worlds.spurious:
+            obstacle = Obstacle.SPURIOUS
+        elif any(x in (subgoal, hard) and names >= every for x, names in self._saturated):
+            obstacle = Obstacle.NO_PROOF
+        elif not has_persisted:
+            obstacle = Obstacle.LITTLE_EFFORT
+        elif needed is not None:
+            obstacle = Obstacle.HARD
+        else:
+            obstacle = Obstacle.NO_STATE if self._worlds.has_core(subgoal) else Obstacle.TOO_LARGE
+        return Failure(hard, None, needed, obstacle)
 
     def _list_hard_paths(self, subgoal: Subgoal) -> Iterator[Subgoal]:
         """Split a subgoal by paths, prove the easy ones, and yield the others."""
@@ -236,15 +341,6 @@ class ProofSearch:
         for case in cases:
             if not self._try(case, self._list_likely_attempts(case)):
                 yield from self._list_hard_paths(case)
-
-    def _look_for_counterexample(self, bounds: Bounds, subgoal: Subgoal) -> Failure:
-        """Solve a subgoal with the prover's own quorums. Those may be single nodes, so few messages
-        show which lemmas it needs. Only a world with real quorums counts as a counterexample."""
-        found = self._solve_small_world(bounds, subgoal)
-        if found.world is None or not self._encoders(MODELS).thresholds.sizes:
-            return found
-        real = (self._solve_small_world(x, subgoal) for x in REAL_WORLDS[bounds])
-        return next((x for x in real if x.world is not None), Failure(subgoal))
 
     # ------------------------------------------------------------------------------- attempts
     def _list_first_attempts(self) -> Iterator[Attempt]:
@@ -307,6 +403,9 @@ class ProofSearch:
     def _resources(self, effort: int) -> int:
         return max(1, effort * THOUSAND * self._settings.resources // RESOURCES)
 
+    def _resources_in_time(self, effort: int) -> int:
+        return 0 if self.is_late else self._resources(effort)
+
     @property
     def is_late(self) -> bool:
         deadline_s = self._settings.deadline_s
@@ -330,7 +429,7 @@ class ProofSearch:
                     self._signature, problem,
                     depth=limit, resources=resources, seed=self._seed,
                 )  # fmt: skip
-                self.work += (spent := reply.work)
+                self._work += (spent := reply.work)
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
                     exact = attempt._replace(depth=limit, deepest=0)
                     self.proved.append(ProvedSubgoal(subgoal, exact, reply.used, problem))
@@ -342,17 +441,33 @@ class ProofSearch:
             work = spent
         return False
 
-    def try_instances(self, subgoal: Subgoal, names: Iterable[str], effort: int) -> bool:
-        """Choose instances of these lemmas by models, and have a new solver confirm them."""
-        if self.is_late:
-            return False
+    def try_instances(
+        self,
+        subgoal: Subgoal,
+        names: Iterable[str],
+        effort: int,
+        opaque: Callable[[Problem], Problem | None] | None = None,
+    ) -> bool:
+        """Choose instances of these lemmas by models, and have a new solver confirm them.
+        ``opaque`` hides parts of the problem, or returns None if there are none."""
         attempt = Attempt(self._select(names), MODELS, effort, 2)
+        tried = subgoal, frozenset(attempt.hypotheses)
+        if self.is_late or tried in self._saturated:
+            return False
         query = replace(self.query, hypotheses=attempt.hypotheses, goal=subgoal.formula)
-        problem = self._encoders(MODELS).query_to_named_assertions(query)
-        unlikely = {f"{LEMMA}{x}" for x in attempt.hypotheses.keys() - self._likely}
-        search = InstanceSearch(self._signature, self._model, problem, unlikely, self._seed)
-        answer = search.run(self._resources(effort))
-        self.work += search.work
+        whole = self._encoders(MODELS).query_to_named_assertions(query)
+        if (problem := whole if opaque is None else opaque(whole)) is None:
+            return False
+        unlikely = frozenset(f"{LEMMA}{x}" for x in attempt.hypotheses.keys() - self._likely)
+        search = self._paused.pop(key := (*problem, unlikely), None) or InstanceSearch(
+            self._signature, self._model, problem, unlikely, self._seed
+        )
+        spent, answer = search.work, search.run(self._resources(effort))
+        self._work += search.work - spent
+        if answer is SolverAnswer.UNKNOWN:
+            self._paused = dict([*self._paused.items(), (key, search)][-MOST_PAUSED:])
+        elif answer is SolverAnswer.SATISFIABLE and opaque is None:
+            self._saturated.add(tried)
         if answer is not SolverAnswer.UNSATISFIABLE:
             return False
         facts = [(f"{LEMMA}{i}", x.formula) for i, x in enumerate(search.instances)]
@@ -361,7 +476,7 @@ class ProofSearch:
             self._signature, embed_orders(ground, self._signature.laws),
             depth=attempt.depth, resources=self._resources(10 * effort), seed=0,
         )  # fmt: skip
-        self.work += reply.work
+        self._work += reply.work
         if reply.answer is SolverAnswer.UNSATISFIABLE:
             core = {int(x) for x in reply.used if x.isdigit()}
             used = tuple(x for x in reply.used if not x.isdigit())
@@ -370,23 +485,6 @@ class ProofSearch:
             self.proved.append(ProvedSubgoal(subgoal, attempt, used, problem, kept))
             self._hints.update(used)
         return reply.answer is SolverAnswer.UNSATISFIABLE
-
-    def _solve_small_world(self, bounds: Bounds, subgoal: Subgoal) -> Failure:
-        if self.is_late:
-            return Failure(subgoal)
-        encoder = self._encoders(MODELS)
-        problem = encoder.query_to_named_assertions(
-            replace(self.query, goal=subgoal.simplified().formula)
-        )
-        world, resources = (
-            SmallWorld(encoder, problem, bounds),
-            self._resources(750 * bounds.rows**2),
-        )
-        answer, work = world.solve(resources)
-        self.work += work
-        if answer is SolverAnswer.UNSATISFIABLE:
-            return Failure(subgoal, None, (*world.find_needed_lemmas(resources // 30 + 1),))
-        return Failure(subgoal, world if answer is SolverAnswer.SATISFIABLE else None)
 
 
 @cache

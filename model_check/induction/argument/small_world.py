@@ -8,7 +8,7 @@ faster on logs.
 
 The prover knows only axioms about a threshold such as a majority. For a counterexample, its sort
 has the sets that really meet it. Integers range over a short interval, so a counterexample may be
-spurious if a formula computes an index beyond that.
+spurious if a formula computes an index beyond that; :mod:`.python_replay` finds that out.
 """
 
 from __future__ import annotations
@@ -22,14 +22,16 @@ from typing import Any, NamedTuple
 import z3  # type: ignore[import-untyped]  # ships no types
 
 from ...backends.fol import terms as t
+from ...backends.fol import values as v
 from ...backends.fol.intersections import Measure, Threshold
+from ...backends.fol.signature import strip_name_prefixes
 from ...backends.fol.smtlib import sorts_in
 from ...backends.fol.solver import Problem, SolverAnswer
 from ...backends.fol.terms import Function, Term
 from ...backends.z3_limits import fit_resource_limit
 from ..solving.queries import QueryEncoder
 
-__all__ = ["Bounds", "SmallWorld"]
+__all__ = ["HIGH", "LEMMA", "LOW", "Bounds", "SmallWorld"]
 
 LOW, HIGH = -1, 4
 """The integers of a quantifier. Stored ones stay below ``HIGH``, so that a step may add one."""
@@ -55,6 +57,10 @@ class Bounds(NamedTuple):
     voters: int
     elements: int
     rows: int
+    sizes: tuple[tuple[str, int], ...] = ()
+    """The sorts that have a size of their own, by their names in the source."""
+    integers: tuple[int, ...] = ()
+    """Further integers that may be stored."""
 
 
 class SmallWorld:
@@ -63,7 +69,12 @@ class SmallWorld:
 
     def __init__(self, encoder: QueryEncoder, problem: Problem, bounds: Bounds) -> None:
         self._signature, self._thresholds = encoder.signature, encoder.thresholds
-        self._bounds = bounds
+        self._bounds, self._meanings = bounds, encoder.evaluator.named_dicts.meanings
+        self._sums = encoder.evaluator.counts.sums.meanings
+        self._majorities = {x.domain[1]: x.domain[0] for x in self._thresholds.links}
+        self._more = sorted(
+            {y for x in bounds.integers for y in (x, x + 1)} - {*range(LOW, HIGH + 1)}
+        )
         self._lines: list[str] = []
         self._macros = 0
         self._rows: dict[Function, list[list[Term]]] = {}
@@ -80,7 +91,8 @@ class SmallWorld:
         self._lemmas: list[tuple[str, str]] = []
         self._waiting: list[tuple[Any, Any]] = []
         """The switch and the formula of each lemma that no model has violated yet."""
-        self._constant_bits, self._bits = _choose_widths(f for _, f in problem)
+        self._stored_bits = max([NARROW, *(x.bit_length() + 1 for x in self._more)])
+        self._constant_bits, self._bits = _choose_widths(self._stored_bits, problem)
         sorts = {sort for _, f in problem for sort in sorts_in(f) if bounds.voters}
         self._found = {x: y for x, y in self._thresholds.found.items() if x in sorts}
         claims = self._thresholds.intersections() if self._found else ()
@@ -164,6 +176,18 @@ class SmallWorld:
             return t.int_literal(value.as_signed_long()) if z3.is_bv_value(value) else None
         return t.enum_member(value.decl().name(), f.sort)
 
+    def list_members(self, x: v.SetValue) -> Iterator[v.Value]:
+        """Yield the elements of a set in the model, as far as the query mentions it."""
+        for family in self.list_families(x):
+            for each in self.list_bindings(family.binders, family.guard):
+                if self.evaluate(t.substitute(family.guard, each)) is t.TRUE:
+                    yield v.substitute_in_value(family.value, each)
+
+    def list_families(self, x: v.SetValue) -> list[v.ElementFamily]:
+        """Return the parts of a set that the query mentions."""
+        known = self.declared.keys()
+        return [f for f in v.element_families(x) if known >= {*t.function_symbols_in(f.guard)}]
+
     def _parse(self, *formulas: str) -> Any:
         lines, self._lines = [*self._lines, *(f"(assert {x})" for x in formulas)], []
         return self._parser.from_string("\n".join(lines))
@@ -176,7 +200,7 @@ class SmallWorld:
         if sort == t.BOOL:
             return [t.FALSE, t.TRUE]
         if sort == t.INT:
-            return [*map(t.int_literal, range(LOW, HIGH + 1))]
+            return [*map(t.int_literal, (*range(LOW, HIGH + 1), *self._more))]
         names = self._signature.enums.get(sort)
         names = names or tuple(f"{sort}{i + 1}" for i in range(self._size_of(sort)))
         members = " ".join(f"(|{x}|)" for x in names)
@@ -184,26 +208,40 @@ class SmallWorld:
         return [t.enum_member(x, sort) for x in names]
 
     def _size_of(self, sort: str) -> int:
-        voters, elements, rows = self._bounds
+        voters, elements, rows, sizes, _ = self._bounds
         if sort.endswith("/object"):
             return 2 * rows
         if sort in self._found:  # by Sperner's theorem, there are no more minimal sets
-            return math.comb(voters, voters // 2)
+            size = self._size_of(self._found[sort].measure.element.sort)
+            return math.comb(size, size // 2)
+        if voters and sort in self._majorities:
+            size = self._size_of(self._majorities[sort])
+            return math.comb(size, size // 2 + 1)
         is_counted = any(x.measure.element.sort == sort for x in self._found.values())
-        return voters if is_counted else elements
+        return dict(sizes).get(strip_name_prefixes(sort), voters if is_counted else elements)
 
     def _declare(self, f: Function) -> None:
         if f in self.declared:
             return
         self.declared[f] = None
         *domains, _ = map(self.elements, (*f.domain, f.range))
+        if f in self._meanings:
+            variables, meaning = self._meanings[f]
+            self._define(f.name, variables, f.range, self._text(meaning))
+            return
+        if (summed := self._sums.get(f)) is not None:
+            addend, total = t.ite(summed.guard, summed.value, t.int_literal(0)), t.int_literal(0)
+            for x in self.elements(summed.element.sort):
+                total = t.add(total, t.substitute(addend, {summed.element: x}))
+            self._define(f.name, summed.variables, t.INT, self._text(total))
+            return
         is_set = f in self._signature.relations
         if is_set and t.INT in f.domain:
             self._declare_by_rows(f)
             return
         sorts = " ".join(map(self._format_sort, f.domain))
         if f.range == t.INT:
-            bits = self._constant_bits if f.name.startswith("const.") else NARROW
+            bits = self._constant_bits if f.name.startswith("const.") else self._stored_bits
             self._lines.append(f"(declare-fun |{f.name}#| ({sorts}) (_ BitVec {bits}))")
             xs = [t.variable(f"x{i}", sort) for i, sort in enumerate(f.domain)]
             stored = _call(f"|{f.name}#|", [*map(self._text, xs)])
@@ -214,14 +252,24 @@ class SmallWorld:
         if is_set:
             self._switches += every
         elif f.range == t.INT and f.domain.count(t.INT) < 2 and f.name[:1] != "%":
-            most = LONGEST if f.name.endswith("/len") else HIGH - f.name.startswith("$")
-            for x in () if f.name.startswith("const.") else every:
-                self._assert(t.compare("<=", t.int_literal(LOW), x))
-                self._assert(t.compare("<=", x, t.int_literal(most)))
+            for x in every:
+                self._bound_integer(x)
         elif f.name.endswith(".<="):
             for x in every:
                 low, high = map(domains[0].index, x.args)
                 self._assert(x if low <= high else t.negate(x))
+
+    def _bound_integer(self, x: Term) -> None:
+        """Keep a value among the integers of the quantifiers. A constant may have any."""
+        is_length, is_stored = x.name.endswith("/len"), x.name.startswith("$")
+        if x.name.startswith("const."):
+            self._assert(t.compare("<=", x, t.int_literal(HIGH)) if is_length else t.TRUE)
+            return
+        most = t.int_literal(LONGEST if is_length else HIGH - is_stored)
+        more = () if is_length else self._bounds.integers if is_stored else self._more
+        is_other = t.disjunction(t.equal(x, t.int_literal(y)) for y in more)
+        self._assert(t.disjunction((t.compare("<=", t.int_literal(LOW), x), is_other)))
+        self._assert(t.disjunction((t.compare("<=", x, most), is_other)))
 
     def _declare_by_rows(self, f: Function) -> None:
         columns = [*enumerate((t.BOOL, *f.domain))]
@@ -343,10 +391,10 @@ class SmallWorld:
         return f"(_ BitVec {self._bits})" if sort == t.INT else f"|{sort}|"
 
 
-def _choose_widths(formulas: Iterable[Term]) -> tuple[int, int]:
+def _choose_widths(stored: int, problem: Problem) -> tuple[int, int]:
     """Return the bits of a constant, which must reach past each literal, and of arithmetic."""
-    terms = [x for f in formulas for x in _list_arithmetic(f)]
-    constant = max([NARROW, *(x.value.bit_length() + 1 for x in terms)])
+    terms = [x for _, f in problem for x in _list_arithmetic(f)]
+    constant = max([stored, *(x.value.bit_length() + 1 for x in terms)])
     small = [*map(t.int_literal, range(LOW, HIGH))]
     has_product = any(x.op == "*" and not any(y in small for y in x.args) for x in terms)
     return constant, constant + (constant if has_product else 0) + 3

@@ -14,9 +14,11 @@ from itertools import product
 from ...backends.fol import terms as t
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Term
+from ..argument.instantiation import any_element
+from ..argument.opaque_helpers import MEANINGS
 from ..argument.orders import is_order
 from ..argument.search import ALL_TERMS, MODELS, THOUSAND, WITNESSES, ProofSearch, ProvedSubgoal
-from ..obligations.proof_obligations import ProofObligation
+from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from ..solving.prover import RESOURCES, ProverSettings
 from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
@@ -29,6 +31,8 @@ __all__ = ["refute_by_subgoals", "refute_coverage", "refute_disorder"]
 
 Instantiators = Callable[[EncodingOptions], QuantifierInstantiator]
 
+SEEDS = 2
+"""The search has other lemmas than it had in the proof, and so may take another course."""
 BY_MODELS = 20_000
 """The effort for choosing instances by models, where Z3's own proof does not give them."""
 
@@ -43,19 +47,26 @@ def refute_by_subgoals(
     """Refute the premises that stand for one query of an obligation."""
     main, own = instantiators(BY_DEPTH), cell.property_name
     after = {x: f for x, f in query.hypotheses.items() if x.endswith("'")}
-    search = ProofSearch(
+    lowering, is_definedness = main.translate.lowering, cell.part is ObligationKind.DEFINED
+    cases = [] if is_definedness else main.translate.action_cases(cell)
+    case = cases[query.case] if cases else None
+    start = partial(
+        ProofSearch,
         lambda style: instantiators(style).translate.lowering,
         replace(query, hypotheses={x: f for x, f in query.hypotheses.items() if x not in after}),
         ProverSettings(resources=resources),
         own=own,
         cited=query.hypotheses,
+        premises=lowering.conditions.list_premises("defined" if is_definedness else own),
+        division=None if is_definedness else lowering.hints_of(own, case),
         later={x: partial(after.__getitem__, x) for x in after},
-        induction=main.translate.lowering.induction_of(cell),
+        induction=lowering.induction_of(cell),
     )
-    if search.run() is not None:
+    searches = (start(seed=x) for x in range(SEEDS))
+    if (search := next((x for x in searches if x.run() is None), None)) is None:
         return None
-    opened = dict.fromkeys(x for proved in search.proved for x in proved.subgoal.opened)
-    witnesses = [x for each in opened for x in main.name_witnesses(*each)]
+    main.translate.meanings.update(MEANINGS)
+    witnesses = [x for each in search.opened for x in main.name_witnesses(*each)]
     hypotheses = {**search.query.hypotheses, **after}
 
     def refute_subgoal(proved: ProvedSubgoal, given: Premises) -> list[Step] | None:
@@ -97,6 +108,9 @@ def _translate_instances(
     formulas = [f for name, f in proved.problem if not name.startswith("instance.")]
     for instance, is_needed in proved.instances:
         q, chosen = instance.quantifier, instance.chosen
+        for x in chosen:
+            if x.function is not None and x is any_element(x.sort):
+                translate.witnesses[x.function] = main.placeholder_term_of_sort(x.sort)
         own = (main.name_witnesses if instance.is_witness else main.instantiate)(q, chosen)
         values = dict(zip(q.binders, map(translate, chosen), strict=True))
         for old, new in t.instantiate(q, chosen).items():

@@ -15,9 +15,11 @@ from ....spec.lang.classes import dataclass
 from ...backends.fol import terms as t
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import SymbolicActionResult
+from ...backends.fol.named_dicts import COMPUTED
 from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ...backends.fol.signature import EncodingOptions, strip_name_prefixes
 from ...backends.fol.terms import Function
+from ..obligations.lemma_hints import is_hint
 from ..obligations.proof_obligations import (
     ANY_STATE,
     ObligationKind,
@@ -131,6 +133,7 @@ class CertificateTransitionSystem:
             stated |= self._encode_ranking_and_refinement_premises()
         if inductions := dict(self._encode_inductions()):
             stated["induction"] = inductions
+        self._declare_symbols_of_hints()
         self.arithmetic: dict[str, t.Term] = {}
         """The formula from which each derived axiom follows by the pigeonhole principle."""
         axioms = self._encode_axioms()
@@ -165,6 +168,15 @@ class CertificateTransitionSystem:
         system.terms = self.vocabulary.terms
         system.known = {sign * number: sign * term for term, number in numbers for sign in (1, -1)}
         return system
+
+    def _declare_symbols_of_hints(self) -> None:
+        """A refutation may split on a hint, whose symbols and their axioms must then exist."""
+        for cell in (x for x in self.cells.values() if x.property_name in self.conditions.hinted):
+            if cell.part is not ObligationKind.DEFINED:
+                for case in [None] if cell.action is None else self.translate.action_cases(cell):
+                    hinted = self.lowering.hints_of(cell.property_name, case) or t.TRUE
+                    for formula in (y for x in t.subterms(hinted) if is_hint(x) for y in x.args):
+                        self.translate(formula)
 
     def _encode_inductions(self) -> Iterator[tuple[str, dict[str, Any]]]:
         number, symbol = self._translate_and_number_formula, self.vocabulary.declare_function
@@ -326,7 +338,12 @@ class CertificateTransitionSystem:
             )
         for f, laws in (*signature.axioms.items(), *signature.laws.items()):
             if f.name.removesuffix(".electorate") not in thresholds.found:
-                grouped.setdefault(_describe_axioms(f), []).extend(laws)
+                links = thresholds.links.get(f, [])
+                grouped.setdefault(_describe_axioms(f), []).extend(
+                    x for x in laws if x not in links
+                )
+        for f, links in thresholds.links.items():
+            grouped[f"{strip_name_prefixes(f.domain[1])} means a majority"] = links
         numbers = {
             name: self._translate_and_number_formula(t.conjunction(laws))
             for name, laws in grouped.items()
@@ -373,6 +390,8 @@ def _describe_axioms(f: Function) -> str:
         return f"the {suffix} of a division by a variable lies within its bounds"
     if f.name.startswith("list."):
         return "the items of a filtered or sorted list can be numbered in order, since it is finite"
+    if f.name.startswith(COMPUTED):
+        return "the name of a dict that a step computes stands for that dict"
     if f.name.startswith("choice."):
         return "a choice function gives an element of a set that is not empty"
     if f.name.startswith(("max.", "min.")):

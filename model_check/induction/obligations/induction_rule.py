@@ -15,8 +15,9 @@ false. Nothing is assumed of the function that computes the key.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ....spec.lang.assumed_majorities import assumed_majorities
 from ....spec.lang.diagnostics import Diagnostic
@@ -26,6 +27,7 @@ from ...backends.fol.evaluate import Fields, SymbolicEnvironment, SymbolicEvalua
 from ...backends.fol.smtlib import escape_name
 from ...backends.fol.terms import Function, Term
 from ...backends.fol.values import MapValue, TupleValue, Value, as_term
+from ...frontend.context import ProtocolContext
 from ...frontend.induction_keys import FORM_ADVICE, SELECTED, translate_lemma_with_key
 from ...frontend.read import translate_single_helper
 from ...ir import nodes as n
@@ -35,7 +37,13 @@ from ...passes.count_majorities import count_majorities
 from ...passes.inline import inline
 from .ghosts import is_alpha_equivalent_property
 
-__all__ = ["InductionStep", "encode_induction_step", "read_lemma_with_key"]
+__all__ = [
+    "InductionStep",
+    "add_condition",
+    "encode_induction_step",
+    "read_lemma_with_key",
+    "read_other_form",
+]
 
 
 class InductionStep(NamedTuple):
@@ -52,33 +60,47 @@ class InductionStep(NamedTuple):
         return t.rename_functions(self.claim, {self.at: self.below})
 
 
+def read_other_form(
+    model: Model,
+    spec: n.Spec,
+    lemma: n.Property,
+    translate: Callable[[ProtocolContext, Callable[..., Any]], n.Function],
+) -> n.Expr:
+    """Return the value of a lemma as ``translate`` reads it, with helpers inlined."""
+    method = getattr(model.protocol, lemma.name)
+    own, *helpers = translate_single_helper(model.protocol, model, method, translate)
+    properties = (replace(lemma, body=own.body),)
+    alone = replace(spec, actions=(), refinements=(), functions=(*helpers,), properties=properties)
+    majorities = {x.__name__ for x in assumed_majorities(model.protocol)}
+    return count_majorities(inline(alone), majorities).properties[0].value
+
+
 def read_lemma_with_key(model: Model, spec: n.Spec, lemma: n.Property) -> n.Property:
     """Return ``L[SELECTED]`` with helpers inlined. Only the plain lemma is compared with Python, so
     this checks that the selection is all that was added. **Errors** SpecError."""
-    method = getattr(model.protocol, lemma.name)
-    own, *helpers = translate_single_helper(model.protocol, model, method, translate_lemma_with_key)
-    properties = (replace(lemma, body=own.body),)
-    alone = replace(spec, actions=(), refinements=(), functions=(*helpers,), properties=properties)
 
     def with_value(value: n.Expr) -> n.Property:
         return replace(lemma, body=(n.Return(value),))
 
-    majorities = {x.__name__ for x in assumed_majorities(model.protocol)}
-    match value := count_majorities(inline(alone), majorities).properties[0].value:
+    match value := read_other_form(model, spec, lemma, translate_lemma_with_key):
         case n.Fold(n.FoldOp.ALL, n.Implies(n.MapGet(n.Constant(name, sort)) as test, claim)):
             plain = with_value(replace(value, body=claim))
             if name == SELECTED and is_alpha_equivalent_property(plain, lemma):
-                test = replace(test, of=n.Var(SELECTED, sort))
-                # As a condition, it lets the encoder simplify the claim as in the plain lemma.
-                *outer, last = value.generators
-                last = replace(
-                    last, where=test if last.where is None else n.And((last.where, test))
+                return with_value(
+                    add_condition(value, replace(test, of=n.Var(SELECTED, sort)), claim)
                 )
-                return with_value(replace(value, body=claim, generators=(*outer, last)))
         case _:
             pass
     problem = f"{lemma.name} is by induction, but is not a plain `all` over collections"
     raise Diagnostic.LEMMA.error(lemma.span, problem=problem, fix=FORM_ADVICE)
+
+
+def add_condition(every: n.Fold, test: n.Expr, claim: n.Expr) -> n.Fold:
+    """Return an ``all`` of this claim, with a further ``if``. Unlike an implication, that lets the
+    encoder simplify the claim as in the plain lemma."""
+    *outer, last = every.generators
+    last = replace(last, where=test if last.where is None else n.And((last.where, test)))
+    return replace(every, body=claim, generators=(*outer, last))
 
 
 def encode_induction_step(

@@ -7,15 +7,15 @@ lemma forward where it can, because an earlier lemma may also be assumed after t
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from graphlib import CycleError, TopologicalSorter
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.lemmas import Justification
+from ....spec.lang.lemmas import Citations, Justification
 from ...ir import nodes as n
 
-__all__ = ["check_citations", "order_by_citations"]
+__all__ = ["check_citations", "check_citations_of_class", "order_by_citations"]
 
 
 def check_citations(lemmas: Mapping[str, Justification], known: Mapping[str, n.Property]) -> None:
@@ -37,6 +37,22 @@ def check_citations(lemmas: Mapping[str, Justification], known: Mapping[str, n.P
             problem=f"{first} follows from {', which follows from '.join(others)}: a circle",
             fix="remove one of these citations, or prove one of the lemmas by steps, with `uses`",
         ) from None
+
+
+def check_citations_of_class(
+    given: Citations, known: Collection[str], others: Collection[str]
+) -> None:
+    """**Errors** SpecError for a name that is not one of the ``known`` invariants. Lemmas may also
+    be cited for the ``others``."""
+    for name, cited in given.cited.items():
+        for x, allowed in ((name, [*known, *others]), *((x, known) for x in cited)):
+            if x not in allowed:
+                near = get_close_matches(x, allowed, n=1)
+                raise Diagnostic.LEMMA.error(
+                    given.span,
+                    problem=f"{x}, which `Citations` names, does not exist",
+                    fix=f"did you mean {near[0]}?" if near else "remove it, or give it `@lemma`",
+                )
 
 
 def order_by_citations(names: Sequence[str], lemmas: Mapping[str, Justification]) -> list[str]:

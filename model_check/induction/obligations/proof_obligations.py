@@ -31,7 +31,7 @@ from ....spec.lang.assumed_majorities import assumed_majorities, has_majorities
 from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
-from ....spec.lang.lemmas import Justification, lemmas_of
+from ....spec.lang.lemmas import Justification, citations_of, lemmas_of, list_citations
 from ....spec.lang.loop_invariants import loop_invariants_of
 from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
@@ -55,7 +55,8 @@ from ...passes.count_majorities import count_majorities
 from ...passes.substitute_sort import substitute_sort
 from .ghosts import check_only_ghost_state_added, forget_iteration_orders
 from .induction_rule import read_lemma_with_key
-from .lemma_order import check_citations, order_by_citations
+from .lemma_hints import read_lemma_with_hints
+from .lemma_order import check_citations, check_citations_of_class, order_by_citations
 from .loop_invariants import attach_empty_invariants, attach_loop_invariants
 from .ranking_ir import RankingArgument, RankingRulePremise
 
@@ -173,6 +174,8 @@ class VerificationConditions:
     original: n.Spec | None = None
     inductions: Mapping[str, n.Property] = field(default_factory=dict)
     """The lemmas that are proved by :mod:`.induction_rule`, in the form that it needs."""
+    hinted: Mapping[str, n.Property] = field(default_factory=dict)
+    """The lemmas that have cases or a witness, in the form of :mod:`.lemma_hints`."""
     excludes_errors: bool = False
     """Whether a step that raises an error counts as disabled. Its definedness is still proved."""
 
@@ -334,12 +337,31 @@ class VerificationConditions:
         names = [x for x in self.invariants_by_name if x not in (*self.goals, *last)]
         names += dict.fromkeys(last)
         names += [x for x in self.invariants_by_name if x in self.goals]
-        return {x: i for i, x in enumerate(order_by_citations(names, self.justifications))}
+        cited = {x: Justification(y, False, None) for x, y in self.citations.items() if x in names}
+        why = self.justifications
+        cited |= {x: y._replace(cites=self.list_premises(x)) for x, y in why.items()}
+        return {x: i for i, x in enumerate(order_by_citations(names, cited))}
+
+    @cached_property
+    def citations(self) -> dict[str, tuple[str, ...]]:
+        """What the attributes ``Citations`` say."""
+        return citations_of(self.proof.protocol)
+
+    def list_premises(self, name: str) -> tuple[str, ...]:
+        """Return the lemmas that the author cites for a property, or for ``defined``."""
+        why = self.justifications.get(name)
+        return self.citations.get(name, () if why is None else why.cites)
 
     @cached_property
     def justifications(self) -> dict[str, Justification]:
         """What the decorator of each ``@lemma`` says."""
         return lemmas_of(self.proof.protocol)
+
+    @cached_property
+    def majorities(self) -> tuple[SubsetSort, ...]:
+        """The sorts of quorums that are declared to be the majorities."""
+        names = [x.__name__ for x in assumed_majorities(self.proof.protocol)]
+        return tuple(x for x in self.spec.sorts if isinstance(x, SubsetSort) and x.name in names)
 
     @cached_property
     def is_argument(self) -> bool:
@@ -417,7 +439,13 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
     goals = _goal_names(proof, original)
     _check_lemma_hints(proof, extended, (*invariants, *candidates), steps)
     lemmas, model = lemmas_of(proof.protocol), model_without_sort_sizes(proof, proof.protocol)
+    cited = citations_of(proof.protocol)
+    lemmas = {x: why._replace(cites=cited.get(x, why.cites)) for x, why in lemmas.items()}
     check_citations(lemmas, {p.name: p for p in (*invariants, *candidates)})
+    for given in list_citations(proof.protocol):
+        others = ["defined", *(p.name for p in steps)]
+        check_citations_of_class(given, [p.name for p in (*invariants, *candidates)], others)
+    with_hints = [x for x, why in lemmas.items() if why.cases or why.witness]
     by_induction = (p for p in invariants if p.name in lemmas and lemmas[p.name].induction)
     return VerificationConditions(
         proof=proof,
@@ -431,6 +459,11 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
         candidates=tuple(p for p in candidates if p.kind is n.PropertyKind.INVARIANT),
         original=original,
         inductions={p.name: read_lemma_with_key(model, extended, p) for p in by_induction},
+        hinted={
+            p.name: read_lemma_with_hints(model, extended, p)
+            for p in invariants
+            if p.name in with_hints
+        },
     )
 
 

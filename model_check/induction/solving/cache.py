@@ -172,6 +172,7 @@ def hash_encoder_inputs(
     spec, known = conditions.spec, conditions.ir_serialisation_cache
     if id(spec) not in known:
         shared = [encoder_source_hash(), z3_version(), str(conditions.excludes_errors)]
+        shared += [x.name for x in conditions.majorities]
         shared += [
             *map(_serialise_node, spec.fields),
             *map(_serialise_node, conditions.assumptions),

@@ -6,7 +6,7 @@ from enum import Enum
 
 import msgspec
 
-__all__ = ["Answer", "HandlerAnswer", "Quote"]
+__all__ = ["Advice", "Answer", "HandlerAnswer", "Obstacle", "Quote"]
 
 
 class Answer(Enum):
@@ -19,6 +19,34 @@ class Answer(Enum):
     """A state satisfies the lemmas, and a step breaks this one; or it does not follow from them."""
     FALSE = "false"
     """A run from an initial state breaks it."""
+
+
+class Obstacle(Enum):
+    """Why a goal is undecided."""
+
+    LITTLE_EFFORT = "little effort"
+    """Another failure comes first, and the long attempts were left out."""
+    ARITHMETIC = "arithmetic"
+    """It has a function, such as a sum, of which the prover knows only bounds."""
+    NO_PROOF = "no proof"
+    """No instance of any lemma contradicts the solver's model, but that model is not small."""
+    SPURIOUS = "spurious counterexample"
+    NO_STATE = "no small state"
+    TOO_LARGE = "too large"
+    """The solver has reached its limit, in the small worlds too."""
+    HARD = "hard"
+    """It holds in the small worlds, and the search for a proof has reached its limit."""
+
+
+class Advice(msgspec.Struct, frozen=True):
+    """What to do about an undecided goal. ``reason`` and ``remedy`` are clauses. ``line`` can be
+    pasted into the class of lemmas, or else ``options`` after the command."""
+
+    obstacle: Obstacle
+    reason: str
+    remedy: str
+    line: str = ""
+    options: str = ""
 
 
 class Quote(msgspec.Struct, frozen=True):
@@ -36,7 +64,8 @@ class HandlerAnswer(msgspec.Struct, frozen=True):
 
     If not, ``conjunct`` is the part of the lemma that fails or is hard, and ``path`` has the tests
     on the way through the handler. ``counterexample`` describes the step and the state, line by
-    line. ``suggested`` are lemmas that exclude every small counterexample.
+    line. ``suggested`` are lemmas that exclude every small counterexample. An undecided answer has
+    ``advice``.
     """
 
     handler: str
@@ -45,3 +74,4 @@ class HandlerAnswer(msgspec.Struct, frozen=True):
     path: tuple[Quote, ...] = ()
     counterexample: tuple[str, ...] = ()
     suggested: tuple[str, ...] | None = None
+    advice: Advice | None = None

@@ -7,7 +7,7 @@ several queries, and all of them must be unsatisfiable.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
 from functools import cached_property, partial
@@ -25,9 +25,10 @@ from ...backends.fol.signature import EncodingOptions, Signature, strip_name_pre
 from ...backends.fol.terms import Term
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import SeqSort
+from ...ir.sorts import SeqSort, SubsetSort
 from ...passes.abstract_records import RecordAbstraction
 from ..obligations.induction_rule import InductionStep, encode_induction_step
+from ..obligations.lemma_hints import encode_hints
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = ["Query", "QueryEncoder", "has_counts", "is_trivially_preserved"]
@@ -97,6 +98,14 @@ def has_counts(x: n.Action | n.Property) -> bool:
     )
 
 
+def _is_sort_used(spec: n.Spec, sort: SubsetSort) -> bool:
+    """Return whether a sort of quorums is used other than by tests that have become
+    counts (:mod:`...passes.count_majorities`)."""
+    bodies = (*(x.body for x in (spec.init, *spec.actions)), *(x.body for x in spec.properties))
+    sorts = (e.sort for body in bodies for e in walk.subexpressions(body))
+    return any(isinstance(x, SubsetSort) and x.name == sort.name for x in sorts)
+
+
 class _RecordingEvaluator(SymbolicEvaluator):
     """An evaluator that notes in ``sources`` where each formula comes from."""
 
@@ -149,6 +158,9 @@ class QueryEncoder:
         self.evaluator.may_skip_termination = not conditions.proof.rankings
         self.thresholds = self.evaluator.counts.thresholds
         self.before: Fields = self.evaluator.unconstrained_symbolic_state()
+        for sort in conditions.majorities if style.by_depth else ():
+            if _is_sort_used(conditions.spec, sort):
+                self.thresholds.equate_with_majorities(sort)
         self.definitions: NamedFormulas | None = None
         if style.named and style.tags:
             known = self.signature
@@ -222,6 +234,13 @@ class QueryEncoder:
         return self._memoised(
             ("induction", lemma.name), encode_induction_step, self.evaluator, lemma, self.before
         )
+
+    def hints_of(self, name: str, case: SymbolicActionResult | None) -> Term | None:
+        """Encode a lemma with its cases and its witness, if it has any, after a step or without."""
+        if (lemma := self.conditions.hinted.get(name)) is None:
+            return None
+        state = self.before if case is None else case.fields
+        return self._memoised(("hints", name, id(case)), encode_hints, self.evaluator, lemma, state)
 
     def action_cases(self, action: n.Action) -> list[SymbolicActionResult]:
         """Encode an action, with one case for each way of drawing its parameters.
@@ -393,6 +412,12 @@ class QueryEncoder:
             else self._memoised(("lemma", f), names.unfold_hypothesis_and_add_triggers, f)
         )
 
+    def _list_defining_axioms(self, f: t.Function) -> Sequence[Term]:
+        """Return the axioms of a symbol that may speak of thresholds."""
+        ev = self.evaluator
+        is_defined = f in ev.extremum_encoder.meanings or f in ev.named_dicts.meanings
+        return self.signature.axioms.get(f, ()) if is_defined else self.thresholds.links.get(f, ())
+
     def query_to_named_assertions(
         self, q: Query, extra: Iterable[Term] = ()
     ) -> list[tuple[str, Term]]:
@@ -410,8 +435,7 @@ class QueryEncoder:
         laws = self.signature.relevant_axioms(formulas)
         if self.style.laws and self.thresholds.needs_axioms_by_query:
             symbols = (f for x in (*formulas, *laws) for f in t.function_symbols_in(x))
-            extrema = self.evaluator.extremum_encoder.meanings
-            defining = (x for f in symbols if f in extrema for x in self.signature.axioms[f])
+            defining = (x for f in symbols for x in self._list_defining_axioms(f))
             *premises, denied = (
                 self._memoised(("unfolded", f), self.evaluator.unfold, f)
                 for f in (*defining, *formulas, goal)

@@ -323,6 +323,12 @@ class FiniteStructure:
         It may find a solution more than once."""
         for part in conjuncts if splits else ():
             others, more = [x for x in conjuncts if x is not part], list[Term]()
+            if part.function is not None and part.function in self._definitions:
+                variables, meaning = self._definitions[part.function]
+                unfolded = t.substitute(meaning, dict(zip(variables, part.args, strict=True)))
+                return self._compile_conjunctive_query(
+                    unbound, [*_conjuncts(unfolded), *others], finish, splits
+                )
             if part.op == "or":
                 cases = list(part.args)
             elif part.op == "ite":

@@ -45,7 +45,7 @@ class StateEncoding:
             if self._signature.sort_name(sort) == t.INT
             for tag in self._signature.trigger_tag_facts([(t.int_literal(0), sort)])
         }
-        definitions = {} if lowering.definitions is None else lowering.definitions.meanings
+        definitions = (lowering.definitions or lowering.evaluator.named_dicts).meanings
         self.structure = FiniteStructure(
             definitions, carriers, lowering.evaluator.extremum_encoder.meanings
         )

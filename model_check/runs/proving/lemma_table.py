@@ -11,10 +11,18 @@ from ...answers.ansi_colours import Colouriser
 from ...answers.phrases import pluralise
 from ...answers.terminal import width
 from ...answers.text_report import wrap_with_hanging_indent
-from ...induction.solving.handler_answers import Answer, HandlerAnswer, Quote
+from ...induction.solving.handler_answers import Answer, HandlerAnswer, Obstacle, Quote
 from .prove import ProofResult
 
-__all__ = ["LemmaRow", "advise_on_lemmas", "explain_lemma", "format_lemma_table", "tabulate_lemmas"]
+__all__ = [
+    "ANY_STATE",
+    "LemmaRow",
+    "advise_on_lemmas",
+    "explain_lemma",
+    "find_line_to_paste",
+    "format_lemma_table",
+    "tabulate_lemmas",
+]
 
 ANY_STATE = "any state"
 MOST_ROWS, MOST_HANDLERS, MOST_TESTS = 8, 3, 4
@@ -39,7 +47,7 @@ class LemmaRow(msgspec.Struct, frozen=True, kw_only=True):
     def failures(self) -> list[HandlerAnswer]:
         """The handlers that fail, those with a counterexample first."""
         failing = (x for x in self.handlers if x.answer is not Answer.HOLDS)
-        return sorted(failing, key=lambda x: -SEVERITY[x.answer])
+        return sorted(failing, key=lambda x: (-SEVERITY[x.answer], _has_waited(x)))
 
 
 def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
@@ -73,7 +81,12 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
                 uses=sorted({y.removesuffix("'") for x in results for y in x.lemmas} - {name}),
             )
             rows.append(row)
+    rows.sort(key=lambda x: all(map(_has_waited, x.failures)))
     return sorted(rows, key=lambda x: (not x.edited, -SEVERITY[x.answer]))
+
+
+def _has_waited(x: HandlerAnswer) -> bool:
+    return x.advice is not None and x.advice.obstacle is Obstacle.LITTLE_EFFORT
 
 
 def _failing_loop_invariant(x: HandlerAnswer) -> Quote | None:
@@ -157,6 +170,8 @@ def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = Fals
         yield f"{quote(conjunct)} is {conjunct.value}, which breaks it"
     else:
         yield f"{quote(conjunct)} is the hard part"
+    if failure.advice is not None:
+        yield f"  reason: {failure.advice.reason}"
 
 
 def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
@@ -178,21 +193,14 @@ def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
         )
     if failure.answer is Answer.NOT_INDUCTIVE:
         return "if no run reaches that state, add a `@lemma` that says why; if one may, run `check`"
-    if not row.place:
-        return "state why it has a value in a lemma of its own, or in the invariant of its loop"
-    keyword = "follows_from" if failure.handler == ANY_STATE else "uses"
-    if needed := [x for x in failure.suggested or () if x != row.name]:
-        enough = f"in small instances it needs only `{keyword}=[{', '.join(needed)}]`"
-        if failure.handler == ANY_STATE:
-            return (
-                f"{enough}; if the argument goes from each ballot or round to an earlier one, "
-                "state it as a lemma with `induction=`; otherwise derive the hard part first"
-            )
-        return (
-            f"{enough}; cite just those, or derive the hard part from them in a lemma of its own, "
-            "with `follows_from`"
-        )
-    return (
-        f"name the lemmas that it needs in `{keyword}=[...]`, state the hard part as a lemma of "
-        "its own, or raise --resources"
-    )
+    return "raise --resources" if failure.advice is None else failure.advice.remedy
+
+
+def find_line_to_paste(rows: Sequence[LemmaRow], command: str) -> str:
+    """Return the line of source, or the ``command`` with options, that goes with that advice."""
+    failure = next(x for x in rows if x.failures).failures[0]
+    if failure.advice is None or any(x.answer is Answer.FALSE for x in rows):
+        return ""
+    if _failing_loop_invariant(failure):
+        return ""
+    return f"{command} {failure.advice.options}" if failure.advice.options else failure.advice.line

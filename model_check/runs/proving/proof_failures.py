@@ -39,7 +39,7 @@ from .core_failures import find_handler, format_candidate_model, format_core_run
 from .core_search import CoreRun
 from .infer import UnresolvedCti
 from .inference_result import LogReport
-from .lemma_table import advise_on_lemmas, format_lemma_table, tabulate_lemmas
+from .lemma_table import advise_on_lemmas, find_line_to_paste, format_lemma_table, tabulate_lemmas
 from .proofs import ProofAnswer
 
 __all__ = ["format_open_obligations", "format_violation", "suggest_next_step"]
@@ -321,7 +321,10 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield from _fit([f"{said} The change may be safe."], None, "  ")
         yield f"  next: {CORE_ADVICE}"
     elif _has_lemma_table(answer) and not _is_goal_broken(answer):
-        yield from _fit([f"next: {advise_on_lemmas(tabulate_lemmas(p))}"], None, "  ")
+        rows = tabulate_lemmas(p)
+        yield from _fit([f"next: {advise_on_lemmas(rows)}"], None, "  ")
+        if line := find_line_to_paste(rows, prove):
+            yield f"    {line}"  # never wrapped
     elif renewal := _advise_on_stale_proof(answer):
         yield from (f"  {x}" for x in renewal.splitlines())
     elif answer.code is ExitCode.SAFETY:

@@ -44,6 +44,7 @@ from ..settings import effort_from_options
 from .certify import Certifier
 from .core_failures import format_core_run
 from .core_search import CoreSearch, is_shipped_core
+from .early_answers import EarlyAnswers
 from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
 from .open_obligations import find_cti_in_tiny_instance
 from .prove import ProofAttempt, ProofResult, prove
@@ -280,6 +281,7 @@ class ProofRun:
                     earlier=self._earlier,
                     is_refuted=is_refuted,
                     attempt=attempt,
+                    announce=EarlyAnswers(self.progress.print_notes).add,
                 )
         except TimeoutError:
             if attempt.conditions is None and is_shipped_core(proof):  # listing them takes seconds

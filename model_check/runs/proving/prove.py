@@ -220,6 +220,7 @@ def prove(
     is_refuted: Callable[[Sequence[str]], bool] | None = None,
     attempt: ProofAttempt | None = None,
     closed: Mapping[str, CachedProof] | None = None,
+    announce: Callable[[VerificationConditions, ObligationResult], None] | None = None,
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
@@ -228,6 +229,7 @@ def prove(
     one inherits from is proved first, unless its result is among the ``earlier`` ones.
     ``is_refuted`` is as for :meth:`.Prover.prove`. Each result is also added to ``attempt``.
     ``closed`` has results of the prover from this run, which count like those in the cache.
+    ``announce`` gets each result of a written argument as it arrives.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python; UsageError for ``least`` with inheritance.
@@ -288,6 +290,8 @@ def prove(
         def record_result(result: ObligationResult) -> None:
             nonlocal written_s
             attempt.results[result.name] = result
+            if announce is not None and is_argument:
+                announce(conditions, result)
             wanted.discard(result.name)  # implications are reported too, but not counted
             if report is not None:
                 report(len(cells) - len(wanted), len(cells), result.name)

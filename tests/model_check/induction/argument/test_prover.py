@@ -44,7 +44,8 @@ def test_an_undecided_lemma_has_its_hard_part_and_advice(tmp_path):
     said = " ".join(said.split())
     assert (code, "high undecided copy(Note)" in said) == (14, True), said
     assert "is the hard part" in said
-    assert "name the lemmas that it needs in `uses=[...]`" in said
+    assert "reason: the goal is too large" in said
+    assert "cite what your argument uses, in `@lemma(uses=[...])`" in said
 
 
 @pytest.mark.critical
@@ -161,7 +162,7 @@ def test_an_interrupted_draft_shows_the_answers_that_it_has(tmp_path, monkeypatc
 
     monkeypatch.setattr(ProofSearch, "run", interrupt)
     low = define("low", "all(m.stamp.number < 2 for m in self.notes)")
-    code, said = prove(tmp_path, low + define("late", FROM_MINUS_ONE), "--no-cache")
+    code, said = prove(tmp_path, low + define("late", FROM_MINUS_ONE), "--no-cache", "--details")
     said = " ".join(said.split())
     assert (code, "low not inductive copy(Note)" in said) == (130, True), said
     assert "copy/late: interrupted" in said
@@ -171,7 +172,8 @@ def test_an_interrupted_draft_shows_the_answers_that_it_has(tmp_path, monkeypatc
 def test_a_missing_induction_is_suggested_and_the_protocol_is_not_called_left_out(tmp_path):
     """Only an infinite chain of notes refutes the lemma `good`."""
     protocol = RELAY.partition("MODELS")[0]
-    _, said = prove(tmp_path, BACKED + define("good", GOOD, "follows_from=[]"), protocol=protocol)
+    lemmas = BACKED + define("good", GOOD, "follows_from=[]")
+    _, said = prove(tmp_path, lemmas, "--resources=1000000", protocol=protocol)
     said = " ".join(said.split())
     assert "state it as a lemma with `induction=`" in said
     assert "is left out" not in said

@@ -6,16 +6,24 @@ from types import SimpleNamespace
 import pytest
 
 from ballotproof.model_check.backends.fol import terms as t
+from ballotproof.model_check.backends.fol.evaluate import SymbolicEvaluator
 from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.backends.fol.solver import SolverAnswer
-from ballotproof.model_check.induction.argument.search import MODELS, TINY
+from ballotproof.model_check.induction.argument.counterexamples import TINY
+from ballotproof.model_check.induction.argument.search import MODELS
 from ballotproof.model_check.induction.argument.small_world import SmallWorld
 
 X, Y = (t.apply_function(t.Function(f"const.{x}", (), t.INT)) for x in "xy")
 
 
 def solve(*problem):
-    encoder = SimpleNamespace(signature=Signature(MODELS), thresholds=SimpleNamespace(found={}))
+    evaluator = SymbolicEvaluator(
+        SimpleNamespace(properties_of_kind=lambda _: ()), Signature(MODELS)
+    )
+    thresholds = evaluator.counts.thresholds
+    encoder = SimpleNamespace(
+        signature=evaluator.signature, thresholds=thresholds, evaluator=evaluator
+    )
     world = SmallWorld(encoder, problem, TINY)
     return world.solve(10**7)[0], world
 

@@ -1,10 +1,12 @@
 """The arguments of published protocols and of the bases are proved, and unsafe twins are not."""
 
 import re
+import tarfile
+from pathlib import Path
 
 import pytest
 
-from benchmarks.proving.arguments import copy_proofs
+from benchmarks.proving.arguments import DATA, copy_proofs
 
 from ....docs.command import run_here
 
@@ -55,10 +57,13 @@ def test_a_proof_is_certified_and_its_unsafe_twin_has_a_counterexample(name, tmp
     assert re.search(r"(?m)^  \w+ +(false|not inductive)", said), said
 
 
-@pytest.mark.xfail(reason="two lemmas about the high watermark are undecided")
-def test_kraft_is_proved(tmp_path):
+@pytest.mark.parametrize("name", ["kraft", "last_voting"])
+def test_a_hard_proof_is_certified(name, tmp_path):
     copy_proofs(tmp_path)
-    code, said = run_here(["prove", "kraft_lemmas.py", "--jobs=1"], tmp_path)
+    with tarfile.open(DATA / "paper_trials/papers.tar.xz") as archive:
+        for file in (x for x in archive if "proved/last_voting" in x.name):
+            (tmp_path / Path(file.name).name).write_bytes(archive.extractfile(file).read())
+    code, said = run_here(["prove", f"{name}_lemmas.py", "--jobs=1", "--certify=out"], tmp_path)
     assert code == 0, said
 
 

@@ -1,0 +1,200 @@
+"""Evaluate a counterexample of a small world in plain Python, which has the last word.
+
+A small world expands its quantifiers over a few integers, and knows some functions only by their
+axioms. So its model may be no counterexample. It is one if, in plain Python, the assumptions hold,
+no lemma that the obligation may assume is false, and the step is taken and breaks the lemma.
+
+A step through a loop with an invariant stands for more than Python does. Of such a counterexample,
+only the state is evaluated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from itertools import product
+from typing import Any
+
+from ....spec.lang.errors import SpecError
+from ....spec.lang.execute import Execution, Snapshot
+from ....spec.lang.model import sorts_of
+from ....spec.lang.values import Map, SubsetOf, Universe
+from ...backends.codec import Codec, Value
+from ...backends.fol import terms as t
+from ...backends.fol import values as v
+from ...backends.fol.evaluate import SymbolicEnvironment
+from ...backends.fol.execute import SymbolicActionResult
+from ...backends.fol.terms import Term
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ...validation.reference import evaluate_or_error
+from ..obligations.proof_obligations import (
+    ObligationKind,
+    ProofObligation,
+    model_without_sort_sizes,
+)
+from ..solving.queries import QueryEncoder
+from .explanation import find_partial_expression
+from .goals import Subgoal
+from .small_world import SmallWorld
+
+__all__ = ["is_true_counterexample"]
+
+RAISING = n.Unwrap | n.SeqItem | n.Div | n.Mod
+"""The definedness of other expressions may be a condition of their encoding, and not an error."""
+
+
+def is_true_counterexample(
+    encoder: QueryEncoder,
+    cell: ProofObligation,
+    case: SymbolicActionResult | None,
+    lemmas: Collection[str],
+    subgoal: Subgoal,
+    world: SmallWorld,
+) -> bool:
+    """Return whether a world's model refutes an obligation that may assume these lemmas."""
+    conditions, reader = encoder.conditions, _Reader(encoder, world)
+    python = Execution(reader.codec.model, reader.codec.universe)
+    try:
+        if not all(conditions.proof.evaluate_assumptions(python.model, python.universe).values()):
+            return False
+        state = (*reader.read_state(), *(0,) * python.counts_restarts)
+    except SpecError:
+        return False
+
+    def holds(name: str, *states: Snapshot) -> object:
+        return evaluate_or_error(lambda: python.holds(name, *states))
+
+    if any(holds(x, state) is False for x in lemmas):
+        return False
+    name, is_initial = cell.property_name, conditions.is_initiation(cell)
+    cases = [case] if case else encoder.cases_of_definedness.get(cell.name, ())
+    if any(x.loops for x in cases) or name in conditions.premises:
+        return True
+    if cell.part is ObligationKind.DEFINED:
+        if not isinstance(find_partial_expression(encoder, subgoal, world), RAISING):
+            return True
+        if cell.action is None:
+            return isinstance(holds(name, state), SpecError)
+        steps = python.initial() if is_initial else python.steps_of(cell.action_name, state)
+        return isinstance(evaluate_or_error(lambda: bool([*steps])), SpecError)
+    if cell.action is None or case is None:
+        return holds(name, state) is not True
+    try:
+        given = reader.read_arguments(cell.action, case)
+        targets = [*(python.initial() if is_initial else _take(python, cell, state, given))]
+    except SpecError:  # the obligation of definedness shows it
+        return False
+    before = (state,) * (cell.part is ObligationKind.STEP)
+    return any(holds(name, *before, x) is not True for x in targets)
+
+
+def _take(
+    python: Execution, cell: ProofObligation, state: Snapshot, arguments: tuple[Any, ...]
+) -> Iterator[Snapshot]:
+    """Yield the successor for these arguments, if there is one. Other arguments may raise errors,
+    so a method is not run for them."""
+    if (method := python.actions.get(cell.action_name)) is None:
+        steps = python.steps_of(cell.action_name, state)
+        yield from (x.state for x in steps if x.arguments == arguments)
+        return
+    with python.universe:
+        is_offered = arguments in python.choices(method, lambda: python.thaw(state))
+    if is_offered and (after := python.take(state, cell.action_name, arguments)) is not None:
+        yield after
+
+
+class _Reader:
+    """Reads the model of a world as Python objects. What the query does not mention is empty, or
+    the first value of its type. ``codec`` has the world's sorts, quorums and constants."""
+
+    def __init__(self, encoder: QueryEncoder, world: SmallWorld) -> None:
+        self._encoder, self._world = encoder, world
+        proof, spec = encoder.conditions.proof, encoder.conditions.spec
+        model = model_without_sort_sizes(proof, proof.protocol)
+        universe = Universe(self._read_sorts(), network=model.network)
+        self.codec = codec = Codec(spec, model, universe=universe)
+        for name, sort in spec.constants:
+            symbolic = encoder.evaluator.evaluate(
+                n.Constant(name, sort), SymbolicEnvironment({}, {})
+            )
+            value = codec.decode(sort, self._read(symbolic, sort))
+            if isinstance(sort, ir.MapSort):
+                value = Map(dict(zip(codec.map_keys_as_objects(sort), value, strict=True)))
+            universe.constants[name] = value
+
+    def read_state(self) -> Snapshot:
+        before, fields = self._encoder.before, self.codec.spec.fields
+        with self.codec.universe:
+            return self.codec.decode_state(
+                tuple(self._read(before[x.name], x.sort) for x in fields)
+            )
+
+    def read_arguments(self, action: n.Action, case: SymbolicActionResult) -> tuple[Any, ...]:
+        values = ((x.sort, self._read(case.parameters[x.name], x.sort)) for x in action.parameters)
+        with self.codec.universe:
+            return tuple(self.codec.decode(*x) for x in values)
+
+    def _read_sorts(self) -> dict[type[Any], tuple[Any, ...]]:
+        conditions, found = self._encoder.conditions, dict[type[Any], tuple[Any, ...]]()
+        sorts = {x.name: x for x in conditions.spec.sorts}
+        for cls in sorts_of(conditions.proof.protocol):  # a base comes before its subsets
+            sort = sorts.get(cls.__name__) or ir.ElementSort(cls.__name__)
+            own = self._list_elements(sort)
+            if issubclass(cls, SubsetOf):
+                base = found[cls.base()]
+                members = ([base[i] for i in self._list_members(sort, q, len(base))] for q in own)
+                found[cls] = tuple(cls.subset(i, frozenset(x)) for i, x in enumerate(members))
+            else:
+                found[cls] = tuple(map(cls.element, range(len(own))))
+        return found
+
+    def _list_members(self, sort: ir.Sort, subset: Term, size: int) -> list[int]:
+        if not isinstance(sort, ir.SubsetSort):
+            return [*range(size)]
+        member = self._encoder.signature.encode_quorum_membership
+        atoms = (member(sort, x, subset) for x in self._list_elements(sort.of))
+        return [i for i, x in enumerate(atoms) if self._world.evaluate(x) is not t.FALSE]
+
+    def _list_elements(self, sort: ir.Sort) -> list[Term]:
+        return self._world.elements(self._encoder.signature.sort_name(sort))
+
+    def _list_keys(self, sort: ir.Sort) -> list[v.Value]:
+        if isinstance(sort, ir.TupleSort):
+            return [*map(v.TupleValue, product(*map(self._list_keys, sort.items)))]
+        return [*self._list_elements(sort)]
+
+    def _holds(self, f: Term) -> bool:
+        return self._world.evaluate(f) is t.TRUE
+
+    def _read(self, x: v.Value, sort: ir.Sort, key: v.Value | None = None) -> Value:
+        """Return a value of the codec. ``key`` is the one under which a map has it."""
+        match x, sort:
+            case Term(), _:
+                value = self._world.evaluate(x)
+                if isinstance(sort, ir.BoolSort | ir.IntSort):
+                    return value is t.TRUE if sort == ir.BOOL else value.value if value else 0
+                return self._list_elements(sort).index(value) if value else 0
+            case v.OptionValue(some, inner), ir.OptionSort():
+                return self._read(inner, sort.of) if inner and self._holds(some) else None
+            case v.TupleValue(), ir.TupleSort():
+                return tuple(map(self._read, x.parts, sort.items))
+            case v.SeqValue(), ir.SeqSort():
+                indices = range(self._read(x.length, ir.INT))
+                return tuple(self._read(x.at(t.int_literal(i)), sort.of) for i in indices)
+            case v.MapValue(), ir.MapSort():
+                return tuple(self._read(x.at(k), sort.value, k) for k in self._list_keys(sort.key))
+            case v.SetValue(), ir.SetSort():
+                return frozenset(self._read(y, sort.of) for y in self._world.list_members(x))
+            case _:
+                cases = v.guarded_record_alternatives(x)
+                record = next((y for when, y in cases if self._holds(when)), cases[-1][1])
+                values = (
+                    self._read(self._find_own_name(name, part, key) or part, of)
+                    for part, (name, of) in zip(record.parts, record.sort.fields, strict=True)
+                )
+                return (self.codec.tags[record.sort], *values)
+
+    def _find_own_name(self, field: str, value: v.Value, key: v.Value | None) -> v.Value | None:
+        """A node's ``me`` is its key in ``nodes``, which no formula needs to say."""
+        is_alike = isinstance(key, Term) and isinstance(value, Term) and key.sort == value.sort
+        return key if field == "me" and is_alike and self._encoder.evaluator.is_node_code else None
