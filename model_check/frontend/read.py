@@ -352,7 +352,8 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
         ]
         check_shared_mutation(d, [*steps, *(x.body for x in properties), *mappings])
-    for x in (*(f for f in d.functions.values() if f.result is not None), *properties):
+    helpers = (f for f in d.functions.values() if f.result is not None)
+    for x in list[n.Function | n.Property]((*helpers, *properties)):
         if d.annotations.loops_in_any_order and has_any_order(x.body):  # it becomes an expression
             d.errors.add(Diagnostic.LOOP_ORDER.error(x.span, domain="a set", reason=IN_A_VALUE))
     d.errors.raise_if_any()
