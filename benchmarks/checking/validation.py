@@ -54,7 +54,10 @@ TIMED = {
     "tla": {"native.tla.search.breadth_first.TlaSearch._cross_check_with_evaluator": 1},
     "simulate": SEARCH,
     "bound": SEARCH | {"checking.bound.validate_circuit_by_random_walks": 1},
-    "prove": {"runs.proving.prove.cross_check_encodings_with_python": 1},
+    "prove": {
+        "runs.proving.prove.cross_check_encodings_with_python": 1,
+        "runs.proving.prove.compare_every_branch": 1,
+    },
 }
 """For each command, the functions whose time is added, or subtracted."""
 

@@ -20,6 +20,7 @@ from ...spec.lang.errors import (
 from ...spec.lang.leniency import is_error_of_translation
 from ...spec.lang.model import Model
 from ..frontend.read import find_cross_step_aliases
+from ..validation.disagreement import Disagreement
 from .languages.base import RuntimeErrorWithTrace
 
 __all__ = [
@@ -54,6 +55,8 @@ def choose_fallback(error: BallotproofError) -> SpecError | None:
             return PreferPython("since an int is too large for native code")
         case TooLargeForNativeCode():
             return PreferPython("since a value or a handler is too large for native code")
+        case Disagreement():
+            return PreferPython("since its translation differs from Python", error.span)
         case _:
             return None
 

@@ -31,7 +31,7 @@ from ...spec.lang.nodes.inheritance import ClusterMeta
 from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
-from ...spec.lang.source import class_span, method_ast, span_of, text_of
+from ...spec.lang.source import class_span, method_ast, span_in, span_of, text_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.any_order import has_any_order
@@ -374,6 +374,9 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         stricter_methods=(
             *map(span_of, (*stricter, *d.stricter)),
             *(class_span(x) for x, own in d.annotations.default_dicts.items() if own),
+        ),
+        rewritten_methods=tuple(
+            span_in(span_of(x).file, method_ast(x)) for x in d.annotations.normal_forms
         ),
         span=at,
     )

@@ -415,6 +415,8 @@ class Spec(Node):
     """The operands of ``/`` that may be so large that Python rounds the result. The IR does not."""
     stricter_methods: tuple[Span, ...] = field(default=(), compare=False, repr=False)
     """The methods whose normal form may fail where Python does not, as in a deep recursion."""
+    rewritten_methods: tuple[Span, ...] = field(default=(), compare=False, repr=False)
+    """The whole text of each method that is translated in its normal form."""
 
     @property
     def declared_fields(self) -> tuple[FieldDecl, ...]:

@@ -3,7 +3,8 @@
 Plain Python defines what a specification means. Every engine runs a translation of it: generated
 Python, native code, a circuit, or first-order formulas. Instead of trusting the translators, each
 run compares its own translation with plain Python on a sample of its own states. A disagreement
-ends the run with exit code 70.
+ends the run with exit code 70, unless it is about node code: ``check`` then falls back on plain
+Python, and ``prove`` refuses the line.
 
 - ``check``, ``simulate`` and ``compare`` take an initial state, the deepest, one for each action
   and each branch that was reached, and random or permuted others. They compare initial states,
@@ -17,6 +18,7 @@ ends the run with exit code 70.
   requested length.
 - ``prove`` and ``prove --bounded`` compare the encoded axioms, initial states, actions, invariants
   and goals on a state for each action, and on reachable and arbitrary well-typed states.
+  ``prove`` also compares a step for each branch (:mod:`..induction.validation.branches`).
 - ``prove Foo.tla`` also compares the import with the evaluator, with up to 44 other assignments of
   the constants, some chosen to reach guarded parts. A warning names the lines that none executes.
 - A TLA+ module in native code is compared with the evaluator on its initial states, the deepest,

@@ -84,7 +84,7 @@ class _CallCountingExecution(Execution):
     """Counts calls, and samples the parameter choices of a method that has too many.
 
     ``suggested`` are choices that an engine has found enabled. ``tried`` is set to the sample, if
-    one was taken.
+    one was taken. With ``only``, no other choice is made.
     """
 
     def __init__(self, model: Model, universe: Universe, meter: _CallCounter) -> None:
@@ -93,6 +93,7 @@ class _CallCountingExecution(Execution):
         self.may_sample = True
         self.suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple
         self.tried: list[tuple[Any, ...]] | None = None
+        self.only: tuple[Any, ...] | None = None
         self._random = random.Random(0)
         self._domains: dict[Callable[..., Any], list[list[Any] | None]] = {}
         self._thawed: dict[int, tuple[Snapshot, Protocol]] = {}
@@ -119,6 +120,8 @@ class _CallCountingExecution(Execution):
             ]
         domains = self._domains[method]
         every = super().choices(method, state)
+        if self.only is not None:
+            return (x for x in every if x == self.only)
         if not self.may_sample:
             return every
         product = math.prod(len(domain) for domain in domains if domain is not None)
@@ -250,20 +253,27 @@ class PythonReference:
 
     # -------------------------------------------------------------------------------- steps
     def action_steps(
-        self, action: n.Action, state: State, suggested: Sequence[Arguments] = ()
+        self,
+        action: n.Action,
+        state: State,
+        suggested: Sequence[Arguments] = (),
+        only: Arguments | None = None,
     ) -> ActionSteps:
         """Return the steps of an action out of a state. ``suggested`` are the arguments of the
-        engine's steps, which guide the sample if there are too many choices. **Errors**
-        SpecError."""
+        engine's steps, which guide the sample if there are too many choices. With ``only``, other
+        arguments are not tried. **Errors** SpecError."""
         execution, sorts = self._execution, [p.sort for p in action.parameters]
         execution.may_sample = action.added is None
         execution.reset_choice_sampling(
             lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested]
         )
+        wanted = None if only is None else tuple(map(self.codec.decode, sorts, only))
+        execution.only = wanted if action.added is None else None
         try:
             steps = list(execution.steps_of(action.name, self.to_snapshot(state)))
         finally:
-            execution.may_sample = True
+            execution.may_sample, execution.only = True, None
+        steps = [x for x in steps if wanted is None or x.arguments == wanted]
         self._meter.calls += 1 + len(steps)
 
         def encode_arguments(arguments: tuple[Any, ...]) -> Arguments:

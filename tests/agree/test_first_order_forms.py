@@ -47,6 +47,7 @@ def test_a_wrong_encoding_is_found_without_translation_validation(
     assert "proved" not in list(outcomes(seed))
     prove = import_module("ballotproof.model_check.runs.proving.prove")
     monkeypatch.setattr(prove, "cross_check_encodings_with_python", lambda *_: prove.NOT_VALIDATED)
+    monkeypatch.setattr(prove, "compare_every_branch", lambda *_, **__: prove.BranchCoverage())
     monkeypatch.setattr(module, function, wrong)
     with pytest.raises(Disagreement, match="is proved, and false in Python"):
         list(outcomes(seed))

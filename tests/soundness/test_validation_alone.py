@@ -49,6 +49,12 @@ NOT_STOPPED = {"other_text"}
 """With this fix reverted, the reference itself runs a text that is not the function's."""
 
 
+@pytest.fixture(autouse=True)
+def _only_the_sample(monkeypatch):
+    """The comparison on every branch would stop most faults first. It has its own mutants."""
+    monkeypatch.setattr(proving, "compare_every_branch", lambda *_, **__: proving.BranchCoverage())
+
+
 def is_green(run):
     try:
         return bool(run())

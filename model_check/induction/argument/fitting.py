@@ -57,8 +57,12 @@ class FittedWorlds:
     @cached_property
     def small(self) -> Bounds:
         """The sizes of the model, except that a sort with one element gets two if it may."""
-        sizes = self._fit_sizes(lambda size: max(2, min(size, MOST_ELEMENTS - 1)))
-        return Bounds(3, 2, 4, sizes, self._integers)
+        return self.as_in_model._replace(integers=self._integers)
+
+    @cached_property
+    def as_in_model(self) -> Bounds:
+        """The same with only the standard integers, which takes no sample of states."""
+        return Bounds(3, 2, 4, self._fit_sizes(lambda size: max(2, min(size, MOST_ELEMENTS - 1))))
 
     @cached_property
     def has_other_sizes(self) -> bool:

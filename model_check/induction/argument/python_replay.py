@@ -18,7 +18,7 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.execute import Execution, Snapshot
 from ....spec.lang.model import sorts_of
 from ....spec.lang.values import Map, SubsetOf, Universe
-from ...backends.codec import Codec, Value
+from ...backends.codec import Codec, State, Value
 from ...backends.fol import terms as t
 from ...backends.fol import values as v
 from ...backends.fol.evaluate import SymbolicEnvironment
@@ -37,7 +37,7 @@ from .explanation import find_partial_expression
 from .goals import Subgoal
 from .small_world import SmallWorld
 
-__all__ = ["is_true_counterexample"]
+__all__ = ["WorldReader", "is_true_counterexample"]
 
 RAISING = n.Unwrap | n.SeqItem | n.Div | n.Mod
 """The definedness of other expressions may be a condition of their encoding, and not an error."""
@@ -52,7 +52,7 @@ def is_true_counterexample(
     world: SmallWorld,
 ) -> bool:
     """Return whether a world's model refutes an obligation that may assume these lemmas."""
-    conditions, reader = encoder.conditions, _Reader(encoder, world)
+    conditions, reader = encoder.conditions, WorldReader(encoder, world)
     python = Execution(reader.codec.model, reader.codec.universe)
     try:
         if not all(conditions.proof.evaluate_assumptions(python.model, python.universe).values()):
@@ -103,7 +103,7 @@ def _take(
         yield after
 
 
-class _Reader:
+class WorldReader:
     """Reads the model of a world as Python objects. What the query does not mention is empty, or
     the first value of its type. ``codec`` has the world's sorts, quorums and constants."""
 
@@ -117,20 +117,21 @@ class _Reader:
             symbolic = encoder.evaluator.evaluate(
                 n.Constant(name, sort), SymbolicEnvironment({}, {})
             )
-            value = codec.decode(sort, self._read(symbolic, sort))
+            value = codec.decode(sort, self.read(symbolic, sort))
             if isinstance(sort, ir.MapSort):
                 value = Map(dict(zip(codec.map_keys_as_objects(sort), value, strict=True)))
             universe.constants[name] = value
 
     def read_state(self) -> Snapshot:
-        before, fields = self._encoder.before, self.codec.spec.fields
         with self.codec.universe:
-            return self.codec.decode_state(
-                tuple(self._read(before[x.name], x.sort) for x in fields)
-            )
+            return self.codec.decode_state(self.read_fields())
+
+    def read_fields(self) -> State:
+        before, fields = self._encoder.before, self.codec.spec.fields
+        return tuple(self.read(before[x.name], x.sort) for x in fields)
 
     def read_arguments(self, action: n.Action, case: SymbolicActionResult) -> tuple[Any, ...]:
-        values = ((x.sort, self._read(case.parameters[x.name], x.sort)) for x in action.parameters)
+        values = ((x.sort, self.read(case.parameters[x.name], x.sort)) for x in action.parameters)
         with self.codec.universe:
             return tuple(self.codec.decode(*x) for x in values)
 
@@ -166,7 +167,7 @@ class _Reader:
     def _holds(self, f: Term) -> bool:
         return self._world.evaluate(f) is t.TRUE
 
-    def _read(self, x: v.Value, sort: ir.Sort, key: v.Value | None = None) -> Value:
+    def read(self, x: v.Value, sort: ir.Sort, key: v.Value | None = None) -> Value:
         """Return a value of the codec. ``key`` is the one under which a map has it."""
         match x, sort:
             case Term(), _:
@@ -175,21 +176,21 @@ class _Reader:
                     return value is t.TRUE if sort == ir.BOOL else value.value if value else 0
                 return self._list_elements(sort).index(value) if value else 0
             case v.OptionValue(some, inner), ir.OptionSort():
-                return self._read(inner, sort.of) if inner and self._holds(some) else None
+                return self.read(inner, sort.of) if inner and self._holds(some) else None
             case v.TupleValue(), ir.TupleSort():
-                return tuple(map(self._read, x.parts, sort.items))
+                return tuple(map(self.read, x.parts, sort.items))
             case v.SeqValue(), ir.SeqSort():
-                indices = range(self._read(x.length, ir.INT))
-                return tuple(self._read(x.at(t.int_literal(i)), sort.of) for i in indices)
+                indices = range(self.read(x.length, ir.INT))
+                return tuple(self.read(x.at(t.int_literal(i)), sort.of) for i in indices)
             case v.MapValue(), ir.MapSort():
-                return tuple(self._read(x.at(k), sort.value, k) for k in self._list_keys(sort.key))
+                return tuple(self.read(x.at(k), sort.value, k) for k in self._list_keys(sort.key))
             case v.SetValue(), ir.SetSort():
-                return frozenset(self._read(y, sort.of) for y in self._world.list_members(x))
+                return frozenset(self.read(y, sort.of) for y in self._world.list_members(x))
             case _:
                 cases = v.guarded_record_alternatives(x)
                 record = next((y for when, y in cases if self._holds(when)), cases[-1][1])
                 values = (
-                    self._read(self._find_own_name(name, part, key) or part, of)
+                    self.read(self._find_own_name(name, part, key) or part, of)
                     for part, (name, of) in zip(record.parts, record.sort.fields, strict=True)
                 )
                 return (self.codec.tags[record.sort], *values)

@@ -35,7 +35,6 @@ __all__ = ["HIGH", "LEMMA", "LOW", "Bounds", "SmallWorld"]
 
 LOW, HIGH = -1, 4
 """The integers of a quantifier. Stored ones stay below ``HIGH``, so that a step may add one."""
-LONGEST = 2
 LONG_TEXT = 1_500
 """A subformula of more characters gets a name, which keeps the text linear in the formula."""
 SHRINKING_RESOURCES = 200_000
@@ -66,6 +65,9 @@ class Bounds(NamedTuple):
 class SmallWorld:
     """One query within some bounds. Call :meth:`solve`; then :meth:`find_needed_lemmas` if it is
     unsatisfiable, or :meth:`shrink` and :meth:`evaluate` if it is satisfiable."""
+
+    longest = 2
+    """The most items of a stored sequence."""
 
     def __init__(self, encoder: QueryEncoder, problem: Problem, bounds: Bounds) -> None:
         self._signature, self._thresholds = encoder.signature, encoder.thresholds
@@ -265,7 +267,7 @@ class SmallWorld:
         if x.name.startswith("const."):
             self._assert(t.compare("<=", x, t.int_literal(HIGH)) if is_length else t.TRUE)
             return
-        most = t.int_literal(LONGEST if is_length else HIGH - is_stored)
+        most = t.int_literal(self.longest if is_length else HIGH - is_stored)
         more = () if is_length else self._bounds.integers if is_stored else self._more
         is_other = t.disjunction(t.equal(x, t.int_literal(y)) for y in more)
         self._assert(t.disjunction((t.compare("<=", t.int_literal(LOW), x), is_other)))

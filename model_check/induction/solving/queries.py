@@ -138,7 +138,12 @@ def _require_definedness(
 class QueryEncoder:
     """Encodes the obligations of one proof in one encoding style, sharing common subformulas."""
 
-    def __init__(self, conditions: VerificationConditions, style: EncodingOptions) -> None:
+    def __init__(
+        self,
+        conditions: VerificationConditions,
+        style: EncodingOptions,
+        evaluator: Callable[[n.Spec, Signature], SymbolicEvaluator] | None = None,
+    ) -> None:
         self.conditions = conditions
         self.style = style
         self.signature = Signature(style)
@@ -150,11 +155,8 @@ class QueryEncoder:
         spec = replace(conditions.spec, fields=fields, properties=claims)
         self.sources: dict[Term, list[n.Expr]] = {}
         """The expressions that each formula encodes, for the report of a written argument."""
-        self.evaluator = (
-            _RecordingEvaluator(spec, self.signature, self.sources)
-            if style.by_depth
-            else SymbolicEvaluator(spec, self.signature)
-        )
+        usual = partial(_RecordingEvaluator, sources=self.sources) if style.by_depth else None
+        self.evaluator = (evaluator or usual or SymbolicEvaluator)(spec, self.signature)
         self.evaluator.may_skip_termination = not conditions.proof.rankings
         self.thresholds = self.evaluator.counts.thresholds
         self.before: Fields = self.evaluator.unconstrained_symbolic_state()

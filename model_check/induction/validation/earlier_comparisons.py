@@ -55,7 +55,7 @@ class EarlierComparisons:
         self._store = JsonCache("comparisons", dict[str, Comparison], enabled=enabled)
         self.known = self._store.get(self._name) or {}
         self.passed: dict[str, Comparison] = {}
-        self._sources = _hash_files([*validator_source_files(), *model_source_files(protocol)])
+        self._sources = hash_files([*validator_source_files(), *model_source_files(protocol)])
         self._hash_instance = cache(_hash_instance)
 
     def run_in_python(
@@ -112,7 +112,7 @@ def _entry_name(proof: Proof) -> str:
     return hash_key_parts([proof.protocol.__module__, proof.protocol.__qualname__, proof.name])
 
 
-def _hash_files(files: list[Path]) -> str:
+def hash_files(files: list[Path]) -> str:
     return hash_key_parts(f.read_bytes().decode("latin-1") for f in files)
 
 

@@ -9,9 +9,9 @@ formula of a loop with an invariant is compared at the values of a run (:mod:`.l
 from __future__ import annotations
 
 import random
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from functools import cache
+from functools import cache, partial
 from itertools import filterfalse, islice
 
 from ....spec.lang.errors import Span, SpecError
@@ -212,12 +212,14 @@ class FormulaValidator:
         finally:
             self._loops.order = ()
 
-    def _list_enabling_arguments(self, case: SymbolicActionResult) -> Iterator[Assignment]:
+    def _list_enabling_arguments(
+        self, case: SymbolicActionResult, is_wanted: Callable[[Assignment], bool]
+    ) -> Iterator[Assignment]:
         enabled = t.conjunction((*case.facts, case.guard))
         if not case.loops:
-            yield from self.structure.find_solutions(enabled, case.constants, {})
+            yield from filter(is_wanted, self.structure.find_solutions(enabled, case.constants, {}))
             return
-        for given in self._list_arguments_at_loops(case):
+        for given in filter(is_wanted, self._list_arguments_at_loops(case)):
             self._run_loops(case, given)
             if self.structure.evaluate(enabled, given):
                 yield given
@@ -277,12 +279,38 @@ class FormulaValidator:
             compared = targets
         return compared
 
-    def _solve_for_action_steps(self, action: n.Action) -> dict[Arguments, Step]:
+    def compare_step(self, action: n.Action, state: State, arguments: Arguments) -> None:
+        """Compare one step, which the formulas say raises no error.
+
+        **Errors** also FormulaNotEvaluableError.
+        """
+        self._state, reference = state, self.reference
+        try:
+            self.encoding.load_state(state)
+            found = {k: x[2] for k, x in self._solve_for_action_steps(action, arguments).items()}
+            expected = reference.action_steps(action, state, only=arguments).targets
+        except InconsistentEncoding as error:
+            what = f"in the first-order encoding, {error}"
+            raise reference.disagreement_error(what, action.span, state) from None
+        except SpecError as error:
+            raise reference.python_only_error(error, ENGINE, state) from None
+        reference.require_same_steps(action, state, expected, found, ENGINE)
+
+    def _solve_for_action_steps(
+        self, action: n.Action, only: Arguments | None = None
+    ) -> dict[Arguments, Step]:
         steps: dict[Arguments, Step] = {}
         read, sorts = self.encoding.evaluate_symbolic_value, self.lowering.seal(action).parameters
+
+        def read_arguments(case: SymbolicActionResult, given: Assignment) -> Arguments:
+            return tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
+
+        def is_wanted(case: SymbolicActionResult, given: Assignment) -> bool:
+            return only is None or read_arguments(case, given) == only
+
         for case in self.lowering.action_cases(action):
-            for given in self._list_enabling_arguments(case):
-                arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
+            for given in self._list_enabling_arguments(case, partial(is_wanted, case)):
+                arguments = read_arguments(case, given)
                 target = self._read_target(case, given)
                 if case.loops and has_any_order(action.body):
                     target = self._follow_order_of_python(action, arguments, (case, given, target))
@@ -298,7 +326,7 @@ class FormulaValidator:
         them, and note its order in the step's assignment."""
         case, given, target = step
         try:
-            expected = self.reference.action_steps(action, self._state, [arguments]).targets
+            expected = self.reference.action_steps(action, self._state, only=arguments).targets
         except SpecError as error:
             raise self.reference.python_only_error(error, ENGINE, self._state) from None
         for _ in range(MOST_ORDERS):

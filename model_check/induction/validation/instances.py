@@ -24,6 +24,7 @@ from ..bounded.finite_instance import adapt_model_to_proof
 from ..obligations.proof_obligations import VerificationConditions
 from ..solving.queries import QueryEncoder
 from ..vacuity_witnesses import NonVacuityEvidence
+from .branches import BranchCoverage
 from .earlier_comparisons import Comparison, EarlierComparisons
 from .formulas import FormulaValidator
 from .random_states import RandomStateGenerator, random_walks
@@ -49,6 +50,7 @@ class ValidationSummary(NamedTuple):
     states: int = 0
     sizes: Mapping[str, int] = {}
     undetermined: int = 0
+    branches: BranchCoverage = BranchCoverage()  # immutable
 
 
 def validate_proof(

@@ -88,17 +88,17 @@ class RandomStateGenerator:
         fields, values = self._codec.spec.fields, list(state)
         free = [i for i, field in enumerate(fields) if field.network is not n.Network.FIFO]
         for i in self._random.sample(free, min(changes, len(free))):
-            values[i] = self._mutate_value(fields[i].sort, values[i])
+            values[i] = self.mutate_value(fields[i].sort, values[i])
         return self._codec.drop_duplicate_dict_keys(tuple(values))
 
-    def _mutate_value(self, sort: s.Sort, value: Value) -> Value:
+    def mutate_value(self, sort: s.Sort, value: Value) -> Value:
         """Mutate a value. Half of the time most of a collection is kept, so guards on it stay
         true."""
         chance = self._random
         if chance.random() < 0.5:
             if isinstance(sort, s.MapSort):
                 i = chance.randrange(len(value))
-                return (*value[:i], self._mutate_value(sort.value, value[i]), *value[i + 1 :])
+                return (*value[:i], self.mutate_value(sort.value, value[i]), *value[i + 1 :])
             if isinstance(sort, s.SetSort):
                 return value ^ self._random_value(sort)
             if isinstance(sort, s.SeqSort):

@@ -55,6 +55,8 @@ class StateEncoding:
         self.structure.universe = _SortDomains(
             self.structure.universe, self._signature.enums, counting
         )
+        self.most_memberships: int | None = None
+        """For how many changed elements of a set the formula of membership is built and tested."""
         self._elements = elements
         self._objects: dict[str, list[Hashable]] = {}
         self._literals: dict[tuple[str, Value], Term] = {}
@@ -349,7 +351,7 @@ class StateEncoding:
                 symbolic, (x,), lambda: v.set_contains(symbolic, self.to_symbolic(sort, x))
             )
 
-        for x in found ^ old:
+        for x in itertools.islice(found ^ old, self.most_memberships):
             try:
                 test = membership_formula(x)
             except NoFirstOrderEncodingError:

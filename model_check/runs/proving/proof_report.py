@@ -28,6 +28,8 @@ from .starter_file import advise_starter_file, may_start_argument
 
 __all__ = ["format_headline", "format_proof_report", "summarise_proof", "violated_invariant_names"]
 
+MOST_BRANCHES_SHOWN = 3
+
 
 def format_proof_report(
     answer: ProofAnswer,
@@ -54,6 +56,7 @@ def format_proof_report(
         yield f"  also proved, of the contract: {', '.join(p.proved_clauses)}"
     for stage in (x for x in answer.stages if x.name == CONTRACT):
         yield from (f"  {x}" for x in stage.covered)
+    yield from _describe_missed_branches(p, details=details)
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
     is_refuted = p.witnesses.broken or p.witnesses.false
@@ -141,6 +144,14 @@ def _count_obligations(p: ProofResult) -> Iterator[str]:
 def _describe_left_out(p: ProofResult) -> Iterator[str]:
     if p.scope is not None and p.scope.left_out:
         yield "not proved: " + ", ".join(f"{x} ({kind})" for x, kind in p.scope.left_out.items())
+
+
+def _describe_missed_branches(p: ProofResult, *, details: bool) -> Iterator[str]:
+    missed = [*map(str, p.validated.branches.missed)]
+    shown = missed if details else missed[:MOST_BRANCHES_SHOWN]
+    if missed:
+        more = f", and {len(missed) - len(shown)} more (see --details)" * (shown != missed)
+        yield f"  not compared with Python, since no state was found: {', '.join(shown)}{more}"
 
 
 def violated_invariant_names(p: ProofResult) -> str:

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.nodes.description import is_cluster, roles_of
 from ....spec.lang.proof import Proof
 from ....spec.lang.reflection_cache import caching_reflection
 from ....spec.lang.restriction import contracts_of
@@ -34,6 +35,7 @@ from ...induction.solving.prover import RESOURCES, ProofStatus, Prover, ProverSe
 from ...support.resources import count_processors
 from ...support.supervision import seconds_supervised
 from ...support.time_limit import Deadline, interrupt_after
+from ...validation.disagreement import Disagreement
 from ..inventory.coverage import take_inventory
 from ..options import Options
 from ..plans.judge import judge
@@ -130,7 +132,12 @@ class ProofRun:
         runner = Runner(PROVE, subject, self.deadline)
         runner.run()
         self.progress.clear()
-        runner.raise_error()
+        try:
+            runner.raise_error()
+        except Disagreement as error:
+            if not is_cluster(found.proof.of):
+                raise
+            raise error.as_refusal(roles_of(found.proof.of)[0]) from error
         proof = runner.outcomes[PROOF]
         if (answer := subject.answer) is None and not runner.is_interrupted:
             raise TimeLimitError(f"no answer for the proof `{found.proof.name}`; raise --time")

@@ -47,6 +47,7 @@ from ...induction.solving.prover import (
 from ...induction.solving.queries import is_trivially_preserved
 from ...induction.solving.strategies import fallback_encodings, first_attempt_encoding
 from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
+from ...induction.validation.branches import BranchCoverage, compare_every_branch
 from ...induction.validation.contracts import run_contract_tests_beside
 from ...induction.validation.earlier_comparisons import EarlierComparisons
 from ...induction.validation.instances import ValidationSummary, validate_proof
@@ -321,7 +322,14 @@ def prove(
     validated = NOT_VALIDATED
     is_closed = all(r.status.holds for r in results.values()) and not (found.broken or found.false)
     if results and not selection and is_closed:
+        branches = BranchCoverage()
+        if not is_core:  # first, since it can say where a difference lies
+            encoders = [
+                *map(prover.encoder_for_options, _list_styles(conditions, results.values()))
+            ]
+            branches = compare_every_branch(conditions, encoders, cache=cache)
         validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
+        validated = validated._replace(branches=branches)
     fragment = (
         None
         if is_argument and not is_closed
@@ -377,19 +385,24 @@ def cross_check_encodings_with_python(
     found: NonVacuityEvidence,
     earlier: EarlierComparisons | None = None,
 ) -> ValidationSummary:
-    """Compare the formulas with plain Python, in each encoding that proved an obligation.
+    """Compare the formulas with plain Python on a sample of states, in each encoding that proved an
+    obligation."""
+    styles, work = _list_styles(prover.conditions, results), sum(r.work for r in results)
+    return validate_proof(
+        prover.conditions, prover.encoder_for_options, styles, found, work, earlier
+    )
 
-    Styles that encode orders and sealed records in the same way differ only in solver hints, so one
-    of them is validated.
-    """
-    used = [first_attempt_encoding(prover.conditions), *(r.known.style for r in results if r.known)]
+
+def _list_styles(
+    conditions: VerificationConditions, results: Iterable[ObligationResult]
+) -> list[EncodingOptions]:
+    """Styles that encode orders and sealed records in the same way differ only in solver hints, so
+    one of them stands for all."""
+    used = [first_attempt_encoding(conditions), *(r.known.style for r in results if r.known)]
     styles: dict[tuple[str, bool], EncodingOptions] = {}
     for style in used:
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
-    work = sum(r.work for r in results)
-    return validate_proof(
-        prover.conditions, prover.encoder_for_options, list(styles.values()), found, work, earlier
-    )
+    return [*styles.values()]
 
 
 def cpu_time_s() -> float:

@@ -86,6 +86,10 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """The ``name``, ``status``, ``reason`` and ``seconds`` of each stage."""
     lemmas: tuple[LemmaRow, ...] = ()
     """For a class with a ``@lemma``, the answer for each lemma and handler."""
+    branches_compared: int = 0
+    """The branches on which the formulas were compared with plain Python."""
+    branches_not_compared: tuple[str, ...] = ()
+    """The others that a step may enter, each as the place of its test and the outcome."""
 
 
 class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -129,6 +133,8 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         not_needed=None if p.minimal is None else p.minimal.removed_lemmas,
         needed=None if p.minimal is None else dict(p.minimal.needed),
         cross_checked=p.validated.states,
+        branches_compared=p.validated.branches.compared,
+        branches_not_compared=(*map(str, p.validated.branches.missed),),
         import_states=one.import_cross_checked[0],
         import_configurations=one.import_cross_checked[1],
         import_not_cross_checked=one.import_not_cross_checked,

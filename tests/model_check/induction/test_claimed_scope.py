@@ -183,9 +183,9 @@ def test_an_extension_without_a_float_does_not_hide_its_range(tmp_path: Path) ->
     extension = OVERRIDE + "self.network.receive(m)\n        require(self.clock > 2 * m.number)"
     statement = "require(self.clock / 2 > m.number)"
     code, output = prove(tmp_path, statement=statement, extension=extension)
-    assert code == 0, output
+    assert code == 14, output
     line = TEXT.splitlines().index("        {statement}") + 1
-    assert f"the operands of `/` in line {line} stay within" in output
+    assert f"open: `/` in line {line} may round a large number of the state" in output
 
 
 REFINES = """@refines(Stopped)

@@ -62,7 +62,7 @@ CASES = {
     "shared_set": (
         with_fields(SHARING, seen=("set[Id]", "set()"), kept=("set[Id]", "set()")),
         0,
-        0,
+        14,
         "may now share",
     ),
 }
