@@ -14,12 +14,16 @@ from typing import NamedTuple
 
 from .receipts import MOST_STEPS
 from .replicated_class import EncodedState
+from .size_estimate import least_size_bytes
 from .state_digest import LARGE_BYTES, AttributeDigest
 
 __all__ = ["AttributeCosts", "Digester", "repeat_digests"]
 
 FREE_STEPS = 500
 """Every receipt spends this much without credit, even under load: about half a millisecond."""
+
+GLANCE_VALUES = 16
+"""How many values of an attribute each receipt looks at, to notice that it has shrunk."""
 
 Digester = Callable[[str, object, int | None], AttributeDigest | None]
 """Digests the attribute with a name and a value, within a limit of steps."""
@@ -28,19 +32,28 @@ Digester = Callable[[str, object, int | None], AttributeDigest | None]
 class _Cost(NamedTuple):
     steps: int
     size_bytes: int
-    items: int
+    items: int = 0
+    seen_bytes: int = 0
+    """What a glance saw when the cost was measured. It is not raised later, or a value that comes
+    and goes would have a large attribute tried again and again."""
 
     @property
     def is_large(self) -> bool:
         return self.steps > MOST_STEPS or self.size_bytes > LARGE_BYTES
 
 
-_UNKNOWN = _Cost(0, 0, 0)
+_UNKNOWN = _Cost(0, 0)
 
 
 def _count_items(value: object) -> int:
     is_sized = isinstance(value, str | bytes | bytearray | list | tuple | deque | dict | set)
     return len(value) if is_sized else 0  # type: ignore[arg-type]  # tested above
+
+
+def _glance(value: object) -> tuple[int, int]:
+    """Return two cheap signs of a value's size: its items, and the bytes of its first values. The
+    second sees into records, and notices items that have become smaller."""
+    return _count_items(value), least_size_bytes([value], GLANCE_VALUES)
 
 
 def _key(name: str) -> int:
@@ -57,7 +70,7 @@ class AttributeCosts:
     def is_state_large(self) -> bool:
         """Whether a digest of the whole state would be given up."""
         steps = sum(x.steps for x in self._costs.values())
-        return _Cost(steps, sum(x.size_bytes for x in self._costs.values()), 0).is_large
+        return _Cost(steps, sum(x.size_bytes for x in self._costs.values())).is_large
 
     def note_state(self, state: EncodedState) -> None:
         """Learn from an encoding of the whole state, such as an audit's."""
@@ -69,12 +82,14 @@ class AttributeCosts:
                 del self._costs[name]
 
     def forget_shrunk(self, attributes: dict[str, object]) -> None:
-        """Keep the costs of these attributes only, unless they have lost half of their items."""
-        self._costs = {
-            name: x._replace(items=max(x.items, items))
-            for name, x in self._costs.items()
-            if name in attributes and 2 * (items := _count_items(attributes[name])) >= x.items
-        }
+        """Keep the costs of these attributes only, unless they seem to have lost half."""
+        costs, self._costs = self._costs, {}
+        for name, x in costs.items():
+            if name in attributes:
+                items, seen = _glance(attributes[name])
+                if seen > LARGE_BYTES or (2 * items >= x.items and 2 * seen >= x.seen_bytes):
+                    items, seen = max(x.items, items), x.seen_bytes or seen
+                    self._costs[name] = _Cost(x.steps, x.size_bytes, items, seen)
 
     def digest_affordable(
         self, digest: Digester, attributes: dict[str, object], credit: int
@@ -87,7 +102,7 @@ class AttributeCosts:
         chosen, free, total = list[str](), 0, _UNKNOWN
         for name in sorted(attributes, key=lambda x: self._costs.get(x, _UNKNOWN)):
             cost = self._costs.get(name, _UNKNOWN)
-            more = _Cost(total.steps + cost.steps, total.size_bytes + cost.size_bytes, 0)
+            more = _Cost(total.steps + cost.steps, total.size_bytes + cost.size_bytes)
             if not more.is_large:
                 chosen.append(name)
                 total = more
@@ -97,11 +112,11 @@ class AttributeCosts:
             chosen, needed = chosen[:free], 0
         digests = {}
         for name in chosen:
-            items = _count_items(attributes[name])
+            signs = _glance(attributes[name])
             if (made := digest(name, attributes[name], MOST_STEPS)) is None:
-                self._costs[name] = _Cost(MOST_STEPS + 1, LARGE_BYTES + 1, items)
+                self._costs[name] = _Cost(MOST_STEPS + 1, LARGE_BYTES + 1, *signs)
             else:
-                self._costs[name] = _Cost(made.steps, made.size_bytes, items)
+                self._costs[name] = _Cost(made.steps, made.size_bytes, *signs)
                 digests[_key(name)] = made.digest
         return digests, needed
 

@@ -22,7 +22,7 @@ MOST_VALUES = 20_000
 """How many values are looked at, in about ten milliseconds."""
 
 
-def least_size_bytes(attributes: Iterable[object]) -> int:
+def least_size_bytes(attributes: Iterable[object], most_values: int = MOST_VALUES) -> int:
     """Count a byte for each character of a text, and for each item of a container."""
     size, values, seen = 0, list(attributes), set[int]()
     for x in values:  # the list grows during iteration
@@ -33,7 +33,7 @@ def least_size_bytes(attributes: Iterable[object]) -> int:
             with suppress(Exception):  # a user's object may raise anything; the audit reports it
                 count, parts = _list_parts(x)
                 size += count
-                values += islice(parts, max(0, MOST_VALUES - len(values)))
+                values += islice(parts, max(0, most_values - len(values)))
     return size
 
 

@@ -3,11 +3,13 @@
 import itertools
 from dataclasses import dataclass
 from hashlib import blake2b
+from operator import attrgetter
 
 import pytest
 from msgspec import Struct, msgpack
 
 from ballotproof.impl.embedded import service, state_digest
+from ballotproof.impl.embedded.attribute_digests import AttributeCosts
 from ballotproof.impl.embedded.codec import Codec
 from ballotproof.impl.embedded.receipts import Receipt
 from ballotproof.impl.embedded.replicated_class import ReplicatedClass
@@ -190,6 +192,48 @@ def test_an_attribute_that_has_shrunk_is_compared_again():
     cluster.invoke(0, "tick")
     cluster.run(500)
     assert {n: type(x) for n, x in cluster.failures.items()} == {2: Diverged}
+
+
+@dataclass
+class Shelf:
+    files: dict[int, bytes]
+
+
+class Archive:
+    def __init__(self) -> None:
+        self.large = [bytes(10_000)] * 40
+        self.shelf = Shelf({})
+        self.pages: list[bytes] = []
+
+    @command
+    def fill(self, size: int) -> None:
+        self.shelf.files = dict.fromkeys(range(100), bytes(size))
+        self.pages = [bytes(size)] * 100
+
+    @command
+    def tick(self) -> None:
+        pass
+
+
+@pytest.mark.parametrize("place", ["shelf.files", "pages"])
+def test_an_attribute_whose_items_have_shrunk_is_compared_again(place):
+    cluster = MixedCluster(ReplicatedClass(Archive))
+    assert cluster.invoke(0, "fill", 10_000) is None
+    cluster.wait_for_snapshots()
+    assert cluster.invoke(0, "fill", 5) is None
+    attrgetter(place)(cluster.services[2].machine.instance)[50] = b"other"
+    cluster.invoke(0, "tick")
+    cluster.run(500)
+    assert {n: type(x) for n, x in cluster.failures.items()} == {2: Diverged}
+
+
+def test_a_value_that_comes_and_goes_does_not_have_its_attribute_tried_each_time():
+    costs, tried = AttributeCosts(), []
+    for n in range(20):
+        attributes = {"a": ["x" * (100_000 * (n % 2)), *range(1000)]}
+        costs.forget_shrunk(attributes)
+        costs.digest_affordable(lambda name, *_: tried.append(name), attributes, 0)
+    assert tried == ["a"]
 
 
 class EarlierReceipt(Struct, array_like=True):
