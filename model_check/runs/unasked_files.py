@@ -12,14 +12,15 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from ...spec.lang.diagnostics import Diagnostic
 from ..answers.ci_reports import ReportEntry
 from ..answers.verdict import ExitCode
 from ..discovery.specification_files import has_lemmas, has_models
 
 __all__ = ["advise_on_unasked", "excuse_refusal", "is_unasked"]
 
-RUN_TIME_ERRORS = "BP5"
-"""The start of the codes of errors that a running node would have too."""
+RUN_TIME_ERRORS = ("BP5", Diagnostic.UNKNOWN_NAME.code, Diagnostic.EXPECTED.code)
+"""The starts of the codes of bugs that a running node would have too."""
 
 
 def is_unasked(file: Path, named: Iterable[str | Path]) -> bool:

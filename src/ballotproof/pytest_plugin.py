@@ -195,9 +195,19 @@ def _list_files_that_fail_strict(config: pytest.Config) -> list[Path]:
 
 def _is_unasked(file: Path, config: pytest.Config) -> bool:
     from .model_check.runs.unasked_files import is_unasked  # noqa: PLC0415  # see above
+    from .spec.lang.errors import UsageError  # noqa: PLC0415  # likewise
 
-    named = (config.invocation_params.dir / x.partition("::")[0] for x in config.args)
-    return is_unasked(file, named)
+    try:
+        specs = _read_project_options(config).targets
+    except UsageError:  # the settings may name it, and their mistake must not be skipped
+        return False
+    named = [config.invocation_params.dir / x.partition("::")[0] for x in config.args]
+    return is_unasked(file, [*named, *(config.rootpath / x for x in specs)])
+
+
+def _is_excused(file: Path, config: pytest.Config) -> bool:
+    """Whether a file that cannot be read gives only a warning."""
+    return not _is_strict(config) and _is_unasked(file, config)
 
 
 def _find_stopped_import(file: Path, config: pytest.Config) -> str | None:
@@ -227,7 +237,10 @@ class SpecificationFileCollector(pytest.File):
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
         if report := _find_stopped_import(self.path, self.config):
-            yield StoppedImportItem.from_parent(self, name="read", report=report)
+            if _is_excused(self.path, self.config):
+                self._warn_of_unread(report)
+            else:
+                yield StoppedImportItem.from_parent(self, name="read", report=report)
             return
         taken: Counter[str] = Counter()
         try:
@@ -250,10 +263,13 @@ class SpecificationFileCollector(pytest.File):
             else:
                 self.config.stash.setdefault(WARNINGS, []).extend(reports)
         except BallotproofError as error:
-            if _is_strict(self.config) or not _is_unasked(self.path, self.config):
+            if not _is_excused(self.path, self.config):
                 raise self.CollectError(str(error)) from None
-            report = f"{self.path.name} cannot be read, so it was not checked: {error}"
-            self.config.stash.setdefault(WARNINGS, []).append(report)
+            self._warn_of_unread(str(error))
+
+    def _warn_of_unread(self, reason: str) -> None:
+        report = f"{self.path.name} cannot be read, so it was not checked: {reason}"
+        self.config.stash.setdefault(WARNINGS, []).append(report)
 
 
 class UncheckedFileCollector(pytest.File):

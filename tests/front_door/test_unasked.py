@@ -21,6 +21,8 @@ class Deployed(Paxos):
 WRITES = VARIANT.format(head="", line="open('started.txt', 'a').close()")
 IMPORTS = VARIANT.format(head="import a_driver_that_is_not_installed", line="pass")
 CRASHES = VARIANT.format(head="", line="assert self.round > 0")
+MISSPELLS = VARIANT.format(head="", line="self.round = first_round")
+SENDS_TEXT = VARIANT.format(head="", line="self.send(self.me, 'text')")
 
 
 @pytest.mark.parametrize(
@@ -31,8 +33,10 @@ CRASHES = VARIANT.format(head="", line="assert self.round > 0")
         (IMPORTS, ". --strict", 65, True),
         (IMPORTS, "deployed.py", 65, False),
         (CRASHES, ".", 65, False),
+        (MISSPELLS, ".", 65, False),
+        (SENDS_TEXT, ".", 65, False),
     ],
-    ids=["writes", "imports", "strict", "named", "crashes"],
+    ids=["writes", "imports", "strict", "named", "crashes", "misspells", "sends text"],
 )
 def test_ci_warns_of_a_variant_that_it_cannot_check(text, words, code, is_advised, tmp_path):
     (tmp_path / "deployed.py").write_text(text, "utf-8")
@@ -48,6 +52,24 @@ def test_pytest_skips_it(tmp_path):
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     assert all(x in done.stdout for x in ("to leave it out", "driven.py cannot be read"))
+
+
+@pytest.mark.parametrize(
+    ("text", "settings", "code"),
+    [
+        (IMPORTS, "specs = ['deployed.py']", pytest.ExitCode.INTERRUPTED),
+        (WRITES, "time = 'soon'", pytest.ExitCode.TESTS_FAILED),
+        (VARIANT.format(head="while True: pass", line=""), "time = 1", 0),
+    ],
+    ids=["named", "wrong settings", "endless import"],
+)
+def test_pytest_reads_the_settings_as_ci_does(text, settings, code, tmp_path):
+    (tmp_path / "deployed.py").write_text(text, "utf-8")
+    (tmp_path / "test_other.py").write_text("def test(): pass", "utf-8")
+    (tmp_path / "pyproject.toml").write_text(f"[tool.ballotproof]\n{settings}", "utf-8")
+    words = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"]
+    done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == code, done.stdout
 
 
 class Id(Sort): ...
