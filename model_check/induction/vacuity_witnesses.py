@@ -34,6 +34,7 @@ from ..ir.nodes import PropertyKind
 from .obligations.proof_obligations import VerificationConditions
 
 __all__ = [
+    "three_node_instances",
     "InvariantViolation",
     "NonVacuityEvidence",
     "find_non_vacuity_witnesses",
@@ -132,7 +133,7 @@ def find_non_vacuity_witnesses(conditions: VerificationConditions) -> NonVacuity
                 break
         searches[i].run(thorough=thorough)
     if models and not (found.false or found.broken):
-        for model in _three_node_instances(conditions, models[0]):
+        for model in three_node_instances(conditions, models[0]):
             system = Interpreter(read_for_proof(model), model)
             _WitnessSearch(system, model, wanted, claims, found).search_by_swarm()
     found.dead = tuple(sorted(wanted - found.fired.keys()))
@@ -154,7 +155,7 @@ def find_unmet_premises(conditions: VerificationConditions) -> tuple[list[str], 
     return unmet, complete
 
 
-def _three_node_instances(conditions: VerificationConditions, model: Model) -> Iterator[Model]:
+def three_node_instances(conditions: VerificationConditions, model: Model) -> Iterator[Model]:
     """Yield an instance of a cluster with three nodes, if it meets the assumptions. Nodes have too
     many states to encode a counterexample to induction, so only a run can explain a failure."""
     for node_class in roles_of(model.protocol):

@@ -52,9 +52,10 @@ def list_lawful_instances(proof: Proof) -> list[Model]:
     return [replace(x, lengths=None, integers=None) for x in lawful]
 
 
-def walk_randomly(system: Interpreter, budget: int) -> Iterator[Path]:
+def walk_randomly(system: Interpreter, budget: int, *, is_bounded: bool = True) -> Iterator[Path]:
     """Yield prefixes of random walks. They prefer a reaction that is new, such as the first
-    delivery of a message, so that a round often ends before the next timeout or restart."""
+    delivery of a message, so that a round often ends before the next timeout or restart. A walk
+    that ``is_bounded`` ends at the model's constraints."""
     rng, initial = random.Random(0), system.initial()
     while initial and budget > 0:
         path, haste = Path(rng.choice(initial)), rng.choice((0.05, 0.15, 0.4))
@@ -64,7 +65,7 @@ def walk_randomly(system: Interpreter, budget: int) -> Iterator[Path]:
             steps = system.successors(path.last)
             budget -= len(steps) + STEPS_PER_CHECK
             steps = [x for x in steps if x.target != path.last]
-            if not steps or not system.is_within_constraints(path.last):
+            if not steps or (is_bounded and not system.is_within_constraints(path.last)):
                 yield path
                 break
             new = [

@@ -330,7 +330,7 @@ class ArgumentProver(Prover):
 
     def _answer_queries(self, cell: ProofObligation, queries: Sequence[Query]) -> ObligationResult:
         encoder, settings = self.encoder_for_options(BY_DEPTH), self.settings
-        is_guess = cell.part is ObligationKind.IMPLIED and self._is_guess(cell.property_name)
+        is_guess = self._gives_up_early(cell)
         is_definedness = cell.part is ObligationKind.DEFINED
         premises = self.conditions.list_premises(
             "defined" if is_definedness else cell.property_name
@@ -396,6 +396,10 @@ class ArgumentProver(Prover):
             )
         stable = (len(seeds), settings.seeds) if settings.seeds else None
         return replace(self._build_result(cell, used, work, problems), stable=stable)
+
+    def _gives_up_early(self, cell: ProofObligation) -> bool:
+        """Whether nobody needs to know why this obligation fails."""
+        return cell.part is ObligationKind.IMPLIED and self._is_guess(cell.property_name)
 
     def _has_other_way(self, cell: ProofObligation) -> bool:
         """Whether this is the attempt to derive an invariant that steps may preserve instead."""

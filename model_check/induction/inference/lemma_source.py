@@ -46,6 +46,7 @@ class LemmaSource:
     name: str
     formula: Term
     helpers: tuple[HelperMethod, ...]
+    decorator: str = "invariant"
 
     @property
     def expression(self) -> str:
@@ -58,8 +59,8 @@ class LemmaSource:
         return [y for x in (self.formula, *(h.body for h in self.helpers)) for y in x.subterms()]
 
     def method_lines(self, doc: str = "") -> list[str]:
-        """Format the lemma as an ``@invariant``, indented for the body of a class."""
-        lines = ["    @invariant", f"    def {self.name}(self) -> bool:"]
+        """Format the lemma as a method, indented for the body of a class."""
+        lines = [f"    @{self.decorator}", f"    def {self.name}(self) -> bool:"]
         if doc:
             indent = " " * 8
             lines += textwrap.wrap(

@@ -11,7 +11,7 @@ from enum import Enum
 from functools import cached_property
 from pathlib import Path
 
-from ....spec.lang import action, invariant
+from ....spec.lang import action, invariant, lemma
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SOURCE_MAPS
 from ....spec.lang.model import Model, sorts_of
@@ -37,7 +37,7 @@ from .term_source import WIDTH
 __all__ = ["LANGUAGE", "ProofSource", "import_lines"]
 
 LANGUAGE = "ballotproof.spec.lang"
-LANGUAGE_NAMES = {"action": action, "invariant": invariant}
+LANGUAGE_NAMES = {"action": action, "invariant": invariant, "lemma": lemma}
 
 MYPY_NOTE = [
     "# mypy does not narrow `self.field[key] is not None`; the proof shows each use to be defined.",
@@ -75,9 +75,9 @@ class ProofSource:
     def method_lines(self) -> list[str]:
         """Format the lemmas and then their helpers as the body of a class."""
         methods = [*(x.lines for x in self.start.overrides), *[self.history] * bool(self.history)]
-        for lemma in self.lemmas:
-            users = ", ".join(self.properties_depending_on(lemma.name))
-            methods.append(lemma.method_lines(f"Needed to preserve {users}." if users else ""))
+        for one in self.lemmas:
+            users = ", ".join(self.properties_depending_on(one.name))
+            methods.append(one.method_lines(f"Needed to preserve {users}." if users else ""))
         methods += map(
             format_helper_method, {h.name: h for x in self.lemmas for h in x.helpers}.values()
         )
@@ -198,8 +198,8 @@ class ProofSource:
                 yield from _format_wrapped_argument(f"{name}=", value, 16)
 
 
-def _tests_entry_for_none(lemma: LemmaSource) -> bool:
-    tests = (x for x in lemma.subterms if x.kind == "compare" and x.label in ("is", "is not"))
+def _tests_entry_for_none(source: LemmaSource) -> bool:
+    tests = (x for x in source.subterms if x.kind == "compare" and x.label in ("is", "is not"))
     return any(x.labels("item") for x in tests)
 
 

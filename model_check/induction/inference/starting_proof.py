@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import field, replace
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
@@ -48,11 +48,14 @@ class StartingProof:
     """The user's models whose network is not the proof's, unless the user chose the latter."""
     overrides: Sequence[Override] = ()
     """The methods of the inherited proof that are adapted to the variant."""
+    functions: Mapping[str, str] = field(default_factory=dict)
+    """The module of each of the protocol's functions that generated lemmas may call."""
 
     @property
     def imported_names(self) -> dict[str, str]:
-        """The module of each global name that the overrides use."""
-        return {name: module for x in self.overrides for name, module in x.imports.items()}
+        """The module of each global name that the overrides and the lemmas use."""
+        used = {name: module for x in self.overrides for name, module in x.imports.items()}
+        return {**self.functions, **used}
 
     @property
     def scope(self) -> dict[str, object]:

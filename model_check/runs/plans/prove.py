@@ -34,6 +34,7 @@ FIND_PROOF = (
     _stage("starting from the base's lemmas", in_file("log_theorem", "start_from_base")),
     _stage(MAJORITIES, in_file("majorities")),
     _stage(THEOREM, in_file("log_theorem", "run_if_quicker")),
+    _stage("generating routine lemmas", in_file("plumbing")),
     _stage(GIVEN, in_file("given_lemmas")),
     _stage(AGAIN, in_file("given_lemmas", "retry_if_short")),
     _stage(THEOREM, in_file("log_theorem")),

@@ -1,0 +1,120 @@
+"""``--auto`` generates the routine lemmas of a written argument, and trusts none of them."""
+
+import json
+
+import pytest
+
+from ballotproof.model_check.induction.inference import terms as t
+from ballotproof.model_check.induction.plumbing.candidates import Candidate
+from ballotproof.model_check.runs.stages import inference, plumbing
+
+from ....docs.command import run_here
+
+VOTES = """
+from ballotproof import Cluster, Durable, Model, Node, Sort, invariant, lemma, record
+
+
+class Id(Sort): ...
+
+
+class Value(Sort): ...
+
+
+@record
+class Vote:
+    value: Value
+
+
+class Voter(Node[Id, Vote, Value]):
+    vote: Durable[Value | None] = None
+    heard: dict[Id, Value] = {}
+
+    def on_request(self, request: Vote) -> None:
+        if self.vote is None:
+            self.vote = request.value
+            self.broadcast(request)
+
+    def on_message(self, sender: Id, message: Vote) -> None:
+        self.heard[sender] = message.value
+        if 2 * len({n for n in Id if self.heard.get(n) == message.value}) > len(Id):
+            self.output(message.value)
+
+
+class Voting(Cluster[Voter]):
+    @invariant
+    def agreement(self) -> bool:
+        return all(x == y for _, x in self.outputs for _, y in self.outputs)
+
+
+class Lemmas(Voting):
+    @lemma
+    def outputs_chosen(self) -> bool:
+        return all(
+            2 * len({n for n in Id if self.nodes[n].vote == x}) > len(Id) for _, x in self.outputs
+        )
+
+
+MODELS = [Model(name="three", protocol=Voting, sizes={Id: 3, Value: 2})]
+"""
+
+
+@pytest.fixture(autouse=True)
+def _no_general_inference(monkeypatch):
+    def give_up(*_):
+        raise TimeoutError
+
+    monkeypatch.setattr(inference, "run", give_up)
+
+
+def prove(folder, text, *options):
+    (folder / "voting.py").write_text(text, "utf-8")
+    return run_here(["prove", "voting.py::Lemmas", "--auto", "--jobs=1", *options], folder)
+
+
+def read_lemmas(said):
+    (proof,) = json.JSONDecoder().raw_decode(said[said.index("{") :])[0]["proofs"]
+    return [x["expression"] for x in proof["inference"]["lemmas"]]
+
+
+def test_the_needed_lemmas_are_saved_apart_and_certified(tmp_path):
+    code, said = prove(tmp_path, VOTES, "--json", "--write=saved.py")
+    lemmas = read_lemmas(said)
+    assert (code, len(lemmas) <= 3) == (0, True), said
+    assert any("self.nodes[p].heard.items()" in x and "in self.sent" in x for x in lemmas)
+    assert "class VotingProof(Lemmas):" in (tmp_path / "saved.py").read_text("utf-8")
+    code, said = run_here(["prove", "saved.py", "--jobs=1", "--certify=out"], tmp_path)
+    assert code == 0, said
+
+
+@pytest.mark.critical
+def test_a_false_candidate_is_dropped_although_it_would_prove_everything(tmp_path, monkeypatch):
+    listed = plumbing.list_candidates
+    silent = Candidate("silent", t.negate(t.field("sent")))
+    unreadable = Candidate("unreadable", t.field("no_such_field"))
+    monkeypatch.setattr(plumbing, "list_candidates", lambda x: [silent, unreadable, *listed(x)])
+    code, said = prove(tmp_path, VOTES, "--json")
+    assert (code, "not self.sent" in read_lemmas(said)) == (0, False), said
+
+
+@pytest.mark.critical
+def test_an_unsafe_twin_is_not_proved_from_the_candidates_of_the_safe_protocol(
+    tmp_path, monkeypatch
+):
+    kept, listed = [], plumbing.list_candidates
+    monkeypatch.setattr(
+        plumbing, "list_candidates", lambda x: kept or kept.extend(listed(x)) or kept
+    )
+    assert prove(tmp_path, VOTES)[0] == 0
+    twin = VOTES.replace("Durable[Value | None]", "Value | None")
+    assert prove(tmp_path, twin)[0] in (12, 14)
+
+
+def test_an_open_proof_keeps_the_lemmas_that_it_has_used(tmp_path):
+    few = (
+        "\n    @lemma\n    def few(self) -> bool:\n        return len(Value) < 2 or len(Id) != 1\n"
+    )
+    code, said = prove(
+        tmp_path, VOTES.replace("\n\nMODELS", f"{few}\n\nMODELS"), "--write=saved.py"
+    )
+    assert code == 14, said
+    assert "heard.items()" in (tmp_path / "saved.py").read_text("utf-8")
