@@ -215,7 +215,10 @@ class ExperimentDirective(CoreRun):
         data = {"scenario": experiment.scenario, "function": experiment.function}
         scenario = SCENARIOS[experiment.scenario]
         start = f"after step {len(scenario.opening)}" if scenario.opening else "at the beginning"
-        scope = f"The first search starts {start} of the run below: {scenario.summary}."
+        scope = (
+            f"The run below shows this case: {scenario.summary}. "
+            f"The first search for a bug in your edit starts {start} of that run."
+        )
         editor = wrap_code("ballotproof-edit", source, experiment=data, broken=experiment.broken)
         return [unindexed(f'<p class="facts">{escape(scope)}</p>'), *editor]
 
