@@ -11,7 +11,7 @@ import gzip
 import hashlib
 import json
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from urllib.parse import quote
 from xml.etree import ElementTree
 
@@ -65,7 +65,8 @@ class SourceLocation(msgspec.Struct, frozen=True):
 class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     """The result of one model or proof: ``code`` is its exit code and ``text`` its full report.
 
-    ``at`` is where it is defined, or where the violated property is.
+    ``at`` is the changed line of a variant if there is a ``cause``. Otherwise it is where the
+    violated property is, or where the model or proof is defined.
     """
 
     name: str
@@ -91,6 +92,8 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     """Whether time or memory has ended some part of the check."""
     outline: str = ""
     """What its counterexample has in common with near-identical ones."""
+    cause: str = ""
+    """The last step of the counterexample in which a variant does what its base would not."""
 
 
 def format_junit(entries: Sequence[ReportEntry]) -> str:
@@ -133,7 +136,17 @@ def _truncate_middle(text: str, most: int) -> str:
 
 
 def _truncated_headline(e: ReportEntry) -> str:
-    return _truncate_middle(e.headline, LINE_CHARACTERS)
+    return _truncate_middle("; ".join(filter(None, (e.headline, e.cause))), LINE_CHARACTERS)
+
+
+def _merge_by_cause(entries: Iterable[ReportEntry]) -> Iterator[ReportEntry]:
+    """Keep the first of the failures that have their cause in one line, since that is one bug."""
+    seen: set[SourceLocation] = set()
+    for e in entries:
+        if not (e.cause and e.at in seen):
+            yield e
+        if e.cause:
+            seen.add(e.at)
 
 
 def _list_warnings_of_pass(e: ReportEntry) -> list[str]:
@@ -158,9 +171,9 @@ def _replace_invalid_xml_characters(text: str) -> str:
 
 
 def format_sarif(entries: Sequence[ReportEntry]) -> str:
-    """Write one result per failed entry, located at the violated property. Counterexamples are
-    shortened until the file is within GitHub's limits."""
-    wrong = [e for e in entries if e.code]
+    """Write one result per bug. Counterexamples are shortened until the file is within GitHub's
+    limits."""
+    wrong = [e for e in _merge_by_cause(entries) if e.code]
     kept, steps = wrong[:SARIF_RESULTS], SARIF_STEPS
     while True:
         rules = list({e.rule: _sarif_rule(e) for e in kept}.values())
@@ -256,7 +269,7 @@ def format_gitlab_code_quality(entries: Sequence[ReportEntry]) -> str:
             "severity": "critical",
             "location": {"path": e.at.file, "lines": {"begin": e.at.line}},
         }
-        for e in entries
+        for e in _merge_by_cause(entries)
         if e.code
     ]
     return json.dumps(found, indent=2) + "\n"
@@ -269,7 +282,7 @@ def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
     (actions/toolkit, ``command.ts``).
     """
     lines = []
-    for e in entries:
+    for e in _merge_by_cause(entries):
         file = _escape_github_property(e.at.file)
         title = _escape_github_property(_truncate_middle(e.headline, TITLE_CHARACTERS))
         place = f"file={file},line={e.at.line},title={title}"

@@ -35,10 +35,18 @@ MOST_DIFFERENCES = 2
 
 
 class Departure(NamedTuple):
-    """What a variant does and its base would not. ``names`` are the attributes that it concerns."""
+    """What a variant does and its base would not. ``subject`` is the changed method or field, which
+    stands in ``line`` of ``file``. ``names`` are the attributes that it concerns."""
 
-    text: str
+    subject: str
+    file: str
+    line: int
+    difference: str
     names: frozenset[str]
+
+    @property
+    def text(self) -> str:
+        return f"{self.subject} ({Path(self.file).name}:{self.line}) {self.difference}"
 
 
 class Replayed(NamedTuple):
@@ -120,10 +128,8 @@ def _compare_durability(node: Any) -> Iterator[Departure]:
     for name in durable_fields(base):
         if old[name] != new[name]:
             at = member_span(cls, name) or class_span(cls)
-            text = (
-                f"{name} ({Path(at.file).name}:{at.line}) is lost; in {base.__name__} it is durable"
-            )
-            yield Departure(text, frozenset({name}))
+            text = f"is lost; in {base.__name__} it is durable"
+            yield Departure(name, at.file, at.line, text, frozenset({name}))
 
 
 class _Recorder:
@@ -232,9 +238,8 @@ class _Watcher:
             said = [*fields[:1], *effects, *fields[1:]]
         if said:
             text = " and ".join(said[:MOST_DIFFERENCES]) + ", ..." * bool(said[MOST_DIFFERENCES:])
-            names = {*changed, *names_in(code), *names_in(original.__code__)}
-            place = f"{Path(code.co_filename).name}:{line}"
-            self.departures.append(Departure(f"{code.co_name} ({place}) {text}", frozenset(names)))
+            names = frozenset((*changed, *names_in(code), *names_in(original.__code__)))
+            self.departures.append(Departure(code.co_name, code.co_filename, line, text, names))
 
 
 def _compare_effects(actual: list[str], expected: list[str], base: str) -> list[str]:

@@ -16,6 +16,7 @@ from ..answers.ci_reports import ReportEntry, SourceLocation
 from ..answers.counterexample import Step
 from ..answers.errors import error_message_and_exit_code
 from ..answers.json_output import violations_of
+from ..answers.node_run import NodeRun
 from ..answers.node_steps import find_handler
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
@@ -135,7 +136,19 @@ def _check_python_model_as_entry(
     run = broken[0].counterexample.behaviour
     taken: tuple[Step, ...] = () if run is None else run.steps
     steps = tuple((step.call(), locate_method(step.action)) for step in taken)
-    return changed(entry, rule=broken[0].name, at=locate_method(broken[0].name), steps=steps)
+    entry = changed(entry, rule=broken[0].name, at=locate_method(broken[0].name), steps=steps)
+    return _locate_at_change(entry, NodeRun(run, model)) if run and run.is_of_nodes else entry
+
+
+def _locate_at_change(entry: ReportEntry, run: NodeRun) -> ReportEntry:
+    """Move an entry to the last line of the project in which a variant departs from its base."""
+    nowhere = SourceLocation(entry.at.file, line=0)
+    for step, departures in reversed([*enumerate(run.departures)]):
+        for x in departures:  # a helper comes before the method that calls it
+            at = _span_to_project_location(Span(x.file, x.line, 0, x.line + 1, 0), nowhere)
+            if at is not nowhere:
+                return changed(entry, at=at, cause=f"in step {step}, {x.subject} {x.difference}")
+    return entry
 
 
 def _check_tla_module_as_entry(
