@@ -6,7 +6,11 @@ from unittest.mock import patch
 
 import pytest
 
+from ballotproof import Proof
+from ballotproof.model_check.discovery.discover import import_file
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.validation.loop_replay import LoopReplay
+from ballotproof.model_check.runs.proving.core_failures import find_handler
 from ballotproof.model_check.validation.disagreement import Disagreement
 
 from ..docs.command import run_here
@@ -77,3 +81,10 @@ def test_what_holds_in_only_some_orders_is_refuted(tmp_path):
 """
     code, said = prove(VOTERS.replace("\n\nMODELS", f"{claim}\n\nMODELS"), tmp_path)
     assert (code, "violates own_vote_first" in said) == (12, True), said
+
+
+def test_the_report_of_an_open_proof_can_read_the_handlers(tmp_path):
+    (file := tmp_path / "open_voters.py").write_text(VOTERS, "utf-8")
+    cluster = import_file(file).Voters
+    conditions = generate_obligations(Proof(name="open", protocol=cluster, of=cluster))
+    assert find_handler(conditions, "receive") is None  # only a core has one

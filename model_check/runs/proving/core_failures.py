@@ -11,7 +11,7 @@ from ....spec.lang.errors import shown_path
 from ....spec.lang.restriction import contracts_of
 from ...answers.terminal import width
 from ...answers.text_report import wrap_with_hanging_indent
-from ...frontend.read import read
+from ...frontend.read import read_for_proof
 from ...induction.candidate_model import CandidateModel
 from ...induction.obligations.proof_obligations import (
     VerificationConditions,
@@ -30,7 +30,7 @@ def find_handler(conditions: VerificationConditions, action: str) -> n.Function 
     proof = conditions.proof
     if not contracts_of(proof.of):
         return None
-    every = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
+    every = read_for_proof(model_without_sort_sizes(proof, proof.of)).functions
     # The stand-ins with which `step` is proved have the names of the handlers.
     functions = (f for f in every if not f.span.file.endswith("stages.py"))
     names = (action, f"on_{action}", f"{action}_step", *HANDLERS.get(action, ()))
