@@ -35,7 +35,7 @@ def translate_lookup_test(
 
 def _may_be_default_dict(m: MethodContext, of: ast.expr) -> bool:
     """The sort of a dict does not tell, and a defaultdict can be passed on. So in a protocol that
-    has one, only a field that is never assigned anything but a new dict is known to be plain."""
+    has one, only a field that is never assigned anything but a plain dict is known to be one."""
     fields = {name for x in m.declared.annotations.default_dicts.values() for name in x}
     functions = reachable_functions(m.declared.protocol)
     if not fields and not any(x is defaultdict for f in functions for x in named_objects(f)):
@@ -47,13 +47,22 @@ def _may_be_default_dict(m: MethodContext, of: ast.expr) -> bool:
     users = (f for f in functions if of.attr in names_in(f.__code__))
     written = (f for f in users if f.__code__.co_filename != "<string>")  # by dataclass
     parts = [x for f in written for x in ast.walk(method_ast(f))]
-    new = (x for x in parts if isinstance(x, ast.Assign) and _is_new_dict(x.value))
+    new = (x for x in parts if isinstance(x, ast.Assign) and _is_plain(x.value, of))
     harmless = {target for x in new for target in x.targets}
     harmless.update(x.target for x in parts if isinstance(x, ast.AugAssign))
     places = (x for x in parts if isinstance(x, ast.Attribute) and x.attr == of.attr)
     return any(isinstance(x.ctx, ast.Store) and x not in harmless for x in places)
 
 
-def _is_new_dict(e: ast.expr) -> bool:
-    is_call = isinstance(e, ast.Call) and ast.unparse(e.func) == "dict"
-    return is_call or isinstance(e, ast.Dict | ast.DictComp)
+def _is_plain(e: ast.expr, field: ast.Attribute) -> bool:
+    """Return whether a value is a plain dict, if the field has been one so far. A union with a
+    defaultdict on either side is a defaultdict."""
+    match e:
+        case ast.Dict() | ast.DictComp() | ast.Call(ast.Name("dict")):
+            return True
+        case ast.BinOp(a, ast.BitOr(), b) | ast.IfExp(_, a, b):
+            return _is_plain(a, field) and _is_plain(b, field)
+        case ast.Call(ast.Attribute(of, "copy")):
+            return _is_plain(of, field)
+        case _:
+            return ast.unparse(e) == ast.unparse(field)
