@@ -76,10 +76,19 @@ def describe_comparison(cluster: type) -> Iterator[str]:
 def warn_of_missing_data(cluster: type) -> Iterator[UnusedCodeWarning]:
     """Warn of the data of a request for which the contract has no place in the output."""
     binding = bind_contract(roles_of(cluster))
-    if binding is None or not binding.data.missing:
+    if binding is None:
         return
-    if any(map(binding.contract.promises, ("agreement", "validity"))):
-        known = tuple(".".join(x.target) for x in binding.data.parts)
+    known = tuple(".".join(x.target) for x in binding.data.parts)
+    if binding.data.contained and binding.contract.promises("validity"):
+        yield UnusedCodeWarning(
+            f"validity does not cover "
+            f"{' or '.join(map(binding.name_in_request, binding.data.contained))}, which is only "
+            f"inside {' or '.join(map(binding.name_in_output, binding.data.containers))}",
+            binding.declaration.place,
+            f"give it a field of its own in the output; `command={known}` leaves it out",
+            urgent=True,
+        )
+    if binding.data.missing and any(map(binding.contract.promises, ("agreement", "validity"))):
         yield UnusedCodeWarning(
             f"the contract does not compare "
             f"{' or '.join(map(binding.name_in_request, binding.data.missing))}, since it cannot "

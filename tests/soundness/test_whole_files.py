@@ -4,6 +4,7 @@ import os
 import shutil
 from itertools import islice
 from pathlib import Path
+from textwrap import indent
 
 import pytest
 
@@ -156,6 +157,12 @@ MIXES_REQUESTS = (
         "        if self.me ==",
     ),
 )
+WRAPS_VALUE = (
+    *SENDS_VALUE,
+    ("written: Value", "written: frozenset[Value]"),
+    ("message.value))", "frozenset(Value)))"),
+)
+NOT_COVERED = "validity does not cover Put.value, which is only inside Done.written"
 SELECTS = ("Command: 2})]", 'Command: 2}, properties=["agreement"])]')
 TWICE = ("self.output(message)", "self.output(message)\n            self.output(message)")
 SMALL = (
@@ -217,6 +224,8 @@ EDITS = {
         15,
         "does not compare Put.value",
     ),
+    "part in a container": ("check one_field", WRAPS_VALUE, 15, NOT_COVERED),
+    "part in a container, proved": ("prove one_field", WRAPS_VALUE, 15, NOT_COVERED),
     "order of a selection": ("check sequencer", (SELECTS, TWICE), 12, "applies_in_order violated"),
     "unselected property": ("check sequencer", (SELECTS, *SMALL), 15, "no model selects small"),
     "removed agreement": (
@@ -277,6 +286,18 @@ EDITS = {
         [("\nMODELS =", "class Spare(Node[Id, Done]): ...\nMODELS =")],
         15,
         "no cluster checks Spare",
+    ),
+    "nested variant": (
+        "check sequencer",
+        [("\nMODELS =", f"class Variants:{indent(VARIANT, '    ')}\nMODELS =")],
+        15,
+        "no cluster checks Variants.Twice",
+    ),
+    "variant in a list": (
+        "check sequencer",
+        [("\nMODELS =", f"{VARIANT}\nALL = [Twice]\ndel Twice\nMODELS =")],
+        15,
+        "no cluster checks Twice",
     ),
     "variant beside lemmas": (
         "prove sequencer",

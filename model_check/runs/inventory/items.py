@@ -71,6 +71,10 @@ def list_items_of_file(file: str, module: ModuleType, *, is_proof: bool) -> Item
             for kind in list_accepted(cls, "on_request"):
                 message = f"no client sends {kind.__name__}, since requests() does not list it"
                 yield ("listed", kind), _warning(message, at, "add it there")
+    for cls in _list_unnamed_nodes(module):
+        message = f"no cluster checks {cls.__qualname__}"
+        advice = f"define it at the top level of {file}, or give it a cluster with a model"
+        yield ("class", cls), _warning(message, place_of(cls), advice)
     for owner, name, method in list_properties(classes):
         message, advice = f"no model selects {name}", "add it to the `properties` of a model"
         if is_proof:
@@ -117,6 +121,26 @@ def _warning(message: str, at: Span | None, advice: str) -> UnusedCodeWarning:
 def _is_redefined(cls: type[Any], owner: type[Any], name: str) -> bool:
     """A class may replace what its own ancestors define."""
     return any(owner in x.__mro__[1:] and name in vars(x) for x in cls.__mro__)
+
+
+def _list_unnamed_nodes(module: ModuleType) -> list[type[Any]]:
+    """Return the node classes that a file has only inside its other classes or its collections.
+    Discovery goes by the names of a module, and so passes over them."""
+    named = [x for name, x in vars(module).items() if not name.startswith("__")]
+    work, seen = [*named], {*map(id, named)}
+    for value in work:  # the list grows during iteration
+        inner: list[Any] = []
+        if isinstance(value, type) and value.__module__ == module.__name__:
+            inner = [x for name, x in vars(value).items() if not name.startswith("__")]
+        elif isinstance(value, list | tuple | set | frozenset | dict):
+            inner = [*(value.values() if isinstance(value, dict) else value)]
+        work += {id(x): x for x in inner if id(x) not in seen}.values()
+        seen.update(map(id, inner))
+    users = [y for x in work if isinstance(x, type) for y in (x, *roles_of(x))]
+    used = {y for x in named if isinstance(x, type) for y in roles_of(x)}
+    used.update(y for x in users for y in x.__mro__[1:])  # these stand or fall with another class
+    nodes = filter(is_node_class, work[len(named) :])
+    return [x for x in nodes if x.__module__ == module.__name__ and x not in used]
 
 
 def _list_inputs(role: type[Any]) -> Items:

@@ -36,6 +36,7 @@ class RequestData(NamedTuple):
 
     parts: tuple[Part, ...]
     containers: tuple[Path, ...]  # of the output, which hold some other data in a tuple or the like
+    contained: tuple[Path, ...]  # of the request, which are in those; only agreement reads them
     missing: tuple[Path, ...]  # of the request, with no place in the output
     excused: tuple[Path, ...]  # likewise, but the declaration leaves it out, or it names a node
 
@@ -95,6 +96,7 @@ def find_request_data(
         return None
 
     containers: list[Path] = []
+    contained: list[Path] = []
     missing: list[Path] = []
     excused: list[Path] = []
     for source, kind in unplaced:
@@ -106,11 +108,13 @@ def find_request_data(
         ]
         if holders and not list_free(kind) and kind not in node_sorts:
             containers += holders
+            contained.append(source)
         elif is_whole or (not holders and (named or kind in node_sorts)):
             excused.append(source)
         else:
             missing.append(source)
-    return RequestData((*parts,), (*dict.fromkeys(containers),), (*missing,), (*excused,))
+    containers = [*dict.fromkeys(containers)]
+    return RequestData((*parts,), (*containers,), (*contained,), (*missing,), (*excused,))
 
 
 def _pair(kind: Any, sources: list[Path], targets: list[Path], named: list[Path]) -> list[Part]:
