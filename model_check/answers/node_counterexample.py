@@ -8,6 +8,7 @@ from types import FunctionType
 from typing import Any
 
 from ...spec.lang.callees import names_in
+from ...spec.lang.contract.monitoring import explain_guesses
 from ...spec.lang.model import Model
 from ...spec.lang.node import durable_fields
 from ...spec.lang.nodes.description import description_of, is_cluster, is_model_method, roles_of
@@ -63,6 +64,8 @@ def format_node_counterexample(
         if opening and is_shipped:  # the names of its variables would mean nothing
             reasons = []
         opening = opening or _describe_last_step(run)
+    if model is not None and has_cluster:
+        reasons += explain_guesses(model.protocol, claim.name)
     if claim.place is not None and not is_shipped:
         reasons.append(f"stated at {claim.place}")
     parts = [opening.replace("\n", " ")] if len(opening) <= width else opening.split("\n")

@@ -210,6 +210,7 @@ EDITS = {
         12,
         "applies_in_order violated",
     ),
+    "guessed part": ("check one_field", (), 12, "Done.written is taken for Put.value; if it is no"),
     "two parts": ("check one_field", SENDS_VALUE, 0, "compares Done.key and Done.written at"),
     "two parts, proved": ("prove one_field", SENDS_VALUE, 0, "contract: order, validity"),
     "parts of two requests": (

@@ -13,6 +13,7 @@ from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.smtlib import sorts_in
 from ...backends.fol.solver import SolverAnswer
 from ...backends.fol.terms import Term
+from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..argument.small_world import Bounds, SmallWorld
 from ..solving.queries import Query, QueryEncoder
@@ -33,8 +34,8 @@ def describe_first_round(encoder: QueryEncoder, case: SymbolicActionResult) -> T
     for loop in loops:  # the list grows during iteration
         loops += loop.inner
         for x in loop.cut.arbitrary:
-            first = encoder.evaluator.evaluate(x.first, loop.entry.env)
-            parts.append(v.values_equal(loop.entry.env.names[x.variable.name], first))
+            is_first = n.Eq(x.variable, x.first, ir.BOOL)
+            parts.append(v.as_term(encoder.evaluator.evaluate(is_first, loop.entry.env)))
     return t.conjunction(parts)
 
 

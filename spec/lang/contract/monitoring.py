@@ -43,6 +43,7 @@ __all__ = [
     "SUFFIX",
     "Doubt",
     "add_agreement",
+    "explain_guesses",
     "find_agreement",
     "find_doubt",
     "guess_applied_counts",
@@ -104,6 +105,20 @@ def find_agreement(cluster: type[Any], binding: Binding) -> str | None:
     """Return the name of the invariant that was generated for this contract, if there is one."""
     wanted, invariants = _describe_agreement(binding), methods_of(cluster, "invariant")
     return next((name for name, x in invariants.items() if _AGREEMENTS.get(x) == wanted), None)
+
+
+def explain_guesses(cluster: type[Any], violated: str) -> list[str]:
+    """Say which parts a generated agreement compares only because of their types."""
+    binding = bind_contract(roles_of(cluster))
+    if binding is None or violated != find_agreement(cluster, binding):
+        return []
+    certain = tuple(".".join(x.target) for x in binding.data.parts if not x.is_guess)
+    return [
+        f"{binding.name_in_output(x.target)} is taken for {binding.name_in_request(x.source)}; "
+        f"if it is no part of the command, declare `command={certain}` in the contract"
+        for x in binding.data.parts
+        if x.is_guess
+    ]
 
 
 def _describe_agreement(binding: Binding) -> object:

@@ -111,6 +111,48 @@ def test_each_branch_is_compared_dead_or_named(test, compared, missed):
     assert (found.compared, [(x.place.line, x.outcome) for x in found.missed]) == (compared, missed)
 
 
+BROADCASTS = """
+from ballotproof import Cluster, Const, Durable, FifoNetwork, Model, Node, TotalOrder
+from ballotproof import constraint, invariant, record
+class Id(TotalOrder, prefix="n"): ...
+@record
+class Ping:
+    k: int
+class Peer(Node[Id, Ping]):
+    step = Const[int]()
+    boss = Const[Id]()
+    count: Durable[int] = 0
+    got: dict[Id, int] = {}
+    big: bool = False
+    def on_request(self, request: bool) -> None:
+        if self.me == self.boss and self.step > 100:
+            self.big = True
+        self.count += 1
+        self.broadcast(Ping(self.count))
+    def on_message(self, sender: Id, message: Ping) -> None:
+        if message.k > self.got.get(sender, 0):
+            self.got[sender] = message.k
+        if len(self.got) == len(Id) and message.k % 7 == 3:
+            self.big = self.step // 3 > 2
+class Peers(Cluster[Peer]):
+    @invariant
+    def positive(self) -> bool:
+        return all(v > 0 for n in Id for v in self.nodes[n].got.values())
+    @constraint
+    def few(self) -> bool:
+        return all(self.nodes[n].count <= 1 for n in Id)
+given = {"constants": {"step": 2, "boss": 0}, "network": FifoNetwork(loses=True)}
+MODELS = [Model(name="two", protocol=Peers, sizes={Id: 2}, **given)]
+"""
+
+
+def test_a_forgotten_loop_may_change_a_map(tmp_path):
+    """A broadcast on lossy FIFO channels is such a loop."""
+    (tmp_path / "peers.py").write_text(BROADCASTS, "utf-8")
+    code, said = run_here(["prove", "peers.py", "--jobs=1", "--no-cache"], tmp_path)
+    assert (code, "proved for every size, on the network FIFO" in said) == (0, True), said
+
+
 def test_the_verdict_names_a_branch_that_was_not_compared(tmp_path):
     (tmp_path / "peers.py").write_text(NODE.replace("TEST", "len(Id) >= 50"), "utf-8")
     code, said = run_here(["prove", "peers.py", "--jobs=1"], tmp_path)
