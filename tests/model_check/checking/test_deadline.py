@@ -232,7 +232,7 @@ def test_an_interrupt_stops_tree_sitter_between_chunks(monkeypatch):
 def test_a_check_translates_its_protocol_once(monkeypatch):
     calls, translate = [], read._translate_with_inference
     monkeypatch.setattr(
-        read, "_translate_with_inference", lambda *x: calls.append(x) or translate(*x)
+        read, "_translate_with_inference", lambda *x, **k: calls.append(x) or translate(*x, **k)
     )
     assert "is never reached" in run("check counter.py").output
     assert len(calls) == 1

@@ -79,7 +79,7 @@ def prove_bounded(file: Path, base: str, statement: str) -> tuple[int, str]:
 def test_only_source_locations_are_missing_from_the_text_that_cache_keys_hash() -> None:
     classes = [x for m in (nodes, sorts) for x in vars(m).values() if is_dataclass(x)]
     hidden = {f.name for x in classes for f in fields(x) if not f.repr}
-    assert hidden == {"span", "float_operands", "stricter_methods"}
+    assert hidden == {"span", "float_operands", "stricter_methods", "rewritten_methods"}
 
 
 MEMBERS = """\
