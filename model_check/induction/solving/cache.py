@@ -243,7 +243,7 @@ def encoder_source_files() -> list[Path]:
     folders = ("backends/fol", "induction/obligations", "induction/solving", "ir", "passes")
     files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
     trusted = ("goals", "instantiation", "orders", "prover", "query_cache", "search")
-    files += [here / f"induction/argument/{x}.py" for x in trusted]
+    files += [here / f"induction/argument/{x}.py" for x in (*trusted, "division", "opaque_helpers")]
     return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
 
 

@@ -222,6 +222,9 @@ def test_the_digest_covers_each_module_that_makes_queries():
         "model_check/induction/argument/ground_solver.py",  # suggest instances, which Z3 confirms
         "model_check/induction/argument/partial_model.py",
         "model_check/induction/argument/explanation.py",  # only of failures, which are not kept
+        "model_check/induction/argument/counterexamples.py",  # likewise, or they suggest lemmas
+        "model_check/induction/argument/fitting.py",
+        "model_check/induction/argument/python_replay.py",
         "model_check/induction/file_names.py",
         "model_check/native/machine/cache.py",
         "model_check/support/worker_pool.py",
@@ -229,4 +232,5 @@ def test_the_digest_covers_each_module_that_makes_queries():
         "spec/lang/errors.py",
         "spec/lang/model.py",
         "spec/lang/proof.py",
+        "spec/lang/source.py",  # only for the place of a report
     }
