@@ -69,7 +69,9 @@ def search(model, *, is_compiled):
 @pytest.mark.parametrize("first", [0, LAYERED])
 def test_generated_classes_give_the_same_tables_and_searches(first, tmp_path, sample):
     calls = 0
-    for seed in range(first, first + (3 if sample else 12)):
+    for seed in range(first, first + 12):
+        if sample and calls and seed >= first + 3:
+            break
         model = generate_model(seed, tmp_path)
         try:
             read(model.protocol, model)
