@@ -78,10 +78,12 @@ def test_a_number_that_bounds_loops_is_not_made_large(run):
 
 @pytest.mark.parametrize("command", ["check --engine interpret", "prove --no-cache --jobs 1"])
 def test_an_unreachable_state_in_which_division_rounds_is_no_disagreement(run, command):
+    """The proof stays open, since it does not show that such a state is unreachable."""
     large = "self.k[n] * 1000000 * 1000000 * 1000"
     text = rare(f"({large} + 1) / 2 > {large} // 2", "self.fine(n)").replace("< 5000", "< 2000")
     code, said = run(text, *command.split())
-    assert code == 0, said
+    expected = (14, True) if command.startswith("prove") else (0, False)
+    assert (code, "may round a large number" in said) == expected, said
 
 
 @pytest.mark.parametrize("bound", ["self.k[n] * self.k[n] * 50", "5000"])
