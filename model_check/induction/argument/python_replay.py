@@ -10,13 +10,14 @@ only the state is evaluated.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from itertools import product
 from typing import Any
 
 from ....spec.lang.errors import SpecError
 from ....spec.lang.execute import Execution, Snapshot
 from ....spec.lang.model import sorts_of
+from ....spec.lang.quorum import majority
 from ....spec.lang.values import Map, SubsetOf, Universe
 from ...backends.codec import Codec, State, Value
 from ...backends.fol import terms as t
@@ -143,11 +144,22 @@ class WorldReader:
             own = self._list_elements(sort)
             if issubclass(cls, SubsetOf):
                 base = found[cls.base()]
-                members = ([base[i] for i in self._list_members(sort, q, len(base))] for q in own)
+                subsets: Iterable[Iterable[int]]
+                if sort in conditions.majorities and not self._mentions_members(sort):
+                    subsets = majority(len(base))  # the formulas may count them instead
+                else:
+                    subsets = [self._list_members(sort, q, len(base)) for q in own]
+                members = ([base[i] for i in q] for q in subsets)
                 found[cls] = tuple(cls.subset(i, frozenset(x)) for i, x in enumerate(members))
             else:
                 found[cls] = tuple(map(cls.element, range(len(own))))
         return found
+
+    def _mentions_members(self, sort: ir.Sort) -> bool:
+        assert isinstance(sort, ir.SubsetSort)
+        voter, quorum = self._list_elements(sort.of)[0], self._list_elements(sort)[0]
+        atom = self._encoder.signature.encode_quorum_membership(sort, voter, quorum)
+        return self._world.evaluate(atom) is not None
 
     def _list_members(self, sort: ir.Sort, subset: Term, size: int) -> list[int]:
         if not isinstance(sort, ir.SubsetSort):

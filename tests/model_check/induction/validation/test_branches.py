@@ -170,3 +170,30 @@ def test_a_comparison_is_cached_until_the_source_changes(tmp_path, monkeypatch):
         answers.append((compare(find_models(str(file))[0].model, cache=True), len(runs)))
     assert answers[0] == answers[1]
     assert [(len(x.missed), count) for x, count in answers] == [(1, 1), (1, 1), (0, 2)]
+
+
+COUNTS = """
+from ballotproof import Cluster, Majorities, Model, Node, QuorumOf, Sort, invariant
+class Id(Sort): ...
+class Quorum(QuorumOf[Id]): ...
+class Peer(Node[Id, bool, int]):
+    heard: frozenset[Id] = frozenset()
+    def on_request(self, request: bool) -> None:
+        self.broadcast(request)
+    def on_message(self, sender: Id, message: bool) -> None:
+        self.heard |= {sender}
+        if any(all(s in self.heard for s in q) for q in Quorum):
+            self.output(1)
+class Peers(Cluster[Peer]):
+    assumed_quorums = Majorities(Quorum)
+    @invariant
+    def ones(self) -> bool:
+        return all(x == 1 for _, x in self.outputs)
+MODELS = [Model(name="three", protocol=Peers, sizes={Id: 3})]
+"""
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_quorums_that_the_formulas_only_count_are_the_majorities_in_python(seed):
+    with loaded(COUNTS) as (model,):
+        assert compare(model, seed=seed) == (4, ())
