@@ -10,7 +10,7 @@ only the state is evaluated.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterator
 from itertools import product
 from typing import Any
 
@@ -144,22 +144,14 @@ class WorldReader:
             own = self._list_elements(sort)
             if issubclass(cls, SubsetOf):
                 base = found[cls.base()]
-                subsets: Iterable[Iterable[int]]
-                if sort in conditions.majorities and not self._mentions_members(sort):
-                    subsets = majority(len(base))  # the formulas may count them instead
-                else:
-                    subsets = [self._list_members(sort, q, len(base)) for q in own]
+                subsets = [frozenset(self._list_members(sort, q, len(base))) for q in own]
+                if sort in conditions.majorities and {*subsets} != {*majority(len(base))}:
+                    subsets = [*majority(len(base))]  # the formulas count, and leave them open
                 members = ([base[i] for i in q] for q in subsets)
                 found[cls] = tuple(cls.subset(i, frozenset(x)) for i, x in enumerate(members))
             else:
                 found[cls] = tuple(map(cls.element, range(len(own))))
         return found
-
-    def _mentions_members(self, sort: ir.Sort) -> bool:
-        assert isinstance(sort, ir.SubsetSort)
-        voter, quorum = self._list_elements(sort.of)[0], self._list_elements(sort)[0]
-        atom = self._encoder.signature.encode_quorum_membership(sort, voter, quorum)
-        return self._world.evaluate(atom) is not None
 
     def _list_members(self, sort: ir.Sort, subset: Term, size: int) -> list[int]:
         if not isinstance(sort, ir.SubsetSort):
@@ -186,7 +178,9 @@ class WorldReader:
                 value = self._world.evaluate(x)
                 if isinstance(sort, ir.BoolSort | ir.IntSort):
                     return value is t.TRUE if sort == ir.BOOL else value.value if value else 0
-                return self._list_elements(sort).index(value) if value else 0
+                index = self._list_elements(sort).index(value) if value else 0
+                is_subset = isinstance(sort, ir.SubsetSort)  # there may be fewer majorities
+                return index % self.codec.sort_size(sort) if is_subset else index
             case v.OptionValue(some, inner), ir.OptionSort():
                 return self.read(inner, sort.of) if inner and self._holds(some) else None
             case v.TupleValue(), ir.TupleSort():
