@@ -129,6 +129,8 @@ Settles == <>[](x = 0)"""
     )
 
 
+@pytest.mark.slow
+@pytest.mark.nightly  # it depends on timing: if its one signal is lost, the search never ends
 @pytest.mark.skipif(not hasattr(signal, "pthread_kill"), reason="needs POSIX signals")
 def test_ctrl_c_ends_the_search_with_its_counts(tmp_path):
     path = put(
