@@ -23,6 +23,9 @@ from .cases import HERE, list_cases
 PASSED, LIMIT_S, SHOWN_LINES, EFFORT = "passed", 900, 12, "0.05"
 ATTEMPTS = 3
 """A variant runs on a real clock, and some have a bug that only some runs meet."""
+MOST_STATES = 1_000_000
+"""The search of some examples never ends. Unlike a time limit, this one gives the same outcome on
+every machine."""
 FOLDERS = ("tests", "docs", "benchmarks", "src/ballotproof/examples")
 CONFTEST = """
 import pytest
@@ -71,7 +74,7 @@ def run_case(case, tree, environment, own):
         case "variant":
             return {case.name: run_python([HERE / "commands.py", file], file.parent, environment)}
         case "example":
-            words = ["-m", "ballotproof", "check", file.name]
+            words = ["-m", "ballotproof", "check", file.name, f"--max-states={MOST_STATES}"]
             with tempfile.TemporaryDirectory() as folder:  # an example is not in its package there
                 shutil.copytree(
                     file.parent, folder, dirs_exist_ok=True, ignore=lambda *_: ["__init__.py"]
