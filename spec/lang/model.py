@@ -262,6 +262,11 @@ class Model:
                         )
                         error.advised(f"give a size to each sort, as in `sizes={{{own}}}`")
                     errors.add(error)
+        for sort, size in self.sizes.items():
+            if is_class(sort, SubsetOf) and type(size) is not int:
+                name = sort.__name__
+                error = Diagnostic.EMPTY_SORT.error(self.at("sizes", name), sort=name, size=size)
+                errors.add(error.advised(f"give its sets in `quorums={{{name}: ...}}`"))
         for argument, key, at in repeated_keys(self.span):
             errors.add(
                 Diagnostic.ENTRY_TWICE.error(at, argument=argument, model=self.name, key=key)

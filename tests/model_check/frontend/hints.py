@@ -258,6 +258,7 @@ HINTS = [
     quoted("BP523", PEER.format("for _ in range(2): self.k = min(self.k + random.choice([0, 1]), 2)"), "max_outcomes = 2", "max_outcomes = 4"),
     Hint("BP601", framed("{Node: 3}", "{}"), "`Node: 2`", "sizes={}", "sizes={Node: 2}"),
     Hint("BP602", framed("Node: 3", "Node: 0"), "at least one element", "Node: 0", "Node: 1"),
+    Hint("BP602", framed("Node: 3", "Node: 3, Quorum: at_least(2)", QUORUM), "`quorums={Quorum: ...}`", ", Quorum: at_least(2)}", "}, quorums={Quorum: at_least(2)}"),
     Hint("BP603", with_model("quorums={Quorum: at_least(4)}", QUORUM), "a quorum system that is not empty", "at_least(4)", "at_least(2)"),
     Hint("BP604", with_model("quorums={Quorum: explicit({0, 1})}", QUORUM), "from 1", "{0, 1}", "{1, 2}"),
     Hint("BP605", with_model("quorums={Quorum: weighted([1, 1])}", QUORUM), "one weight for each node", "[1, 1]", "[1, 1, 1]"),
