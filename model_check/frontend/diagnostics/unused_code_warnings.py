@@ -224,15 +224,18 @@ def _reachable_attributes(parts: list[tuple[str, set[str]]], helpers: set[str]) 
     return reached
 
 
+def _has_result(method: ast.AST) -> bool:
+    return any(isinstance(x, ast.Return) and x.value is not None for x in ast.walk(method))
+
+
 def _suggest_missing_decorator(method: Function) -> str:
     """Suggest the decorator that a method may lack: a property returns a bool, and an action
     returns nothing."""
     mine = method_ast(method)
-    answers = any(isinstance(x, ast.Return) and x.value is not None for x in ast.walk(mine))
     match mine.returns:
         case ast.Name("bool") if len(mine.args.args) == 1:
             return "write `@invariant` above it, or remove it"
-        case _ if not answers:
+        case _ if not _has_result(mine):
             return "write `@action` above it, or remove it"
         case _:
             return "remove it"
@@ -252,7 +255,8 @@ def _attribute_uses(tree: ast.Module) -> Iterator[Part]:
 
 
 def _find_similar_method(method: Function, others: list[tuple[str, Any]]) -> str | None:
-    """Return the method most similar to this one by name, parameters and result, or None."""
+    """Return the method most similar to this one by name, parameters and result, or None. Most
+    methods without a result look alike, so for those only the name counts."""
     mine = method_ast(method)
     likeness: dict[str, float] = {}
     for name, other in others:
@@ -262,6 +266,6 @@ def _find_similar_method(method: Function, others: list[tuple[str, Any]]) -> str
             same_shape = len(its.args.args) == len(mine.args.args) and same_kind
             same_result = ast.dump(its.returns or its) == ast.dump(mine.returns or mine)
             like = SequenceMatcher(None, method.__name__, name).ratio()
-            likeness.setdefault(name, like + (same_shape and same_result))
+            likeness.setdefault(name, like + (same_shape and same_result and _has_result(mine)))
     best = max(likeness, key=likeness.__getitem__, default="")
     return best if likeness.get(best, 0) > 0.7 else None

@@ -41,11 +41,6 @@ class Lemmas(MetadataQuorum):
             if self.log(s)[i].epoch == self.nodes[s].epoch:
                 self.held.add((s, self.nodes[s].epoch, i))
 
-    def observe(self, s: Voter) -> None:
-        self.observe_vote(s)
-        self.observe_leader(s)
-        self.observe_log(s)
-
     @action
     def receive(self, node: Voter, sender: Voter, message: Rpc) -> None:
         super().receive(node, sender, message)

@@ -89,6 +89,20 @@ def test_nothing_like_it() -> None:
     assert told(Alone) == [("nobody_asks() is never called", "remove it")]
 
 
+class Noting(Queue):
+    def note(self, n: Node) -> None:
+        self.waits[n] = True
+
+
+class Watching(Noting):
+    def spy(self, n: Node) -> None:
+        self.note(n)
+
+
+def test_two_methods_without_a_result_are_not_alike_for_that() -> None:
+    assert ("spy() is never called", "write `@action` above it, or remove it") in told(Watching)
+
+
 def test_helpers_that_only_call_each_other() -> None:
     assert [message for message, _ in told(Circle)] == [
         "first_asks() is never called",
