@@ -10,14 +10,18 @@ Houdini, made lazy. Nothing here is trusted: the chosen lemmas go to the prover 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import field, replace
 from typing import NamedTuple
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
+from ...ir import walk
 from ..argument.prover import ArgumentProver
+from ..argument.search import ProofSearch
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from ..solving.prover import ObligationResult
+from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
 
 __all__ = ["PlumbingProver", "Selection"]
@@ -28,6 +32,10 @@ class Selection(NamedTuple):
 
     needed: list[str]
     results: dict[str, ObligationResult]
+
+
+def _list_open(selection: Selection) -> set[str]:
+    return {name for name, x in selection.results.items() if not x.status.holds}
 
 
 @dataclass
@@ -46,6 +54,41 @@ class PlumbingProver(ArgumentProver):
     def select(self, report: Callable[[ObligationResult], None]) -> Selection:
         """Prove the author's lemmas as far as the candidates allow."""
         self._drop_unencodable()
+        first = self._select(report)
+        if not (copies := [*filter(self._is_copy, first.needed)]):
+            return first
+        weaker = (x for x, stronger in self.candidates.items() if stronger in copies)
+        self._dropped |= dict.fromkeys((*copies, *weaker))
+        second = self._select(report)
+        return second if _list_open(second) <= _list_open(first) else first
+
+    def _is_copy(self, name: str) -> bool:
+        """Whether a candidate and one of the author's lemmas follow from each other."""
+        conditions, encoder = self.conditions, self.encoder_for_options(BY_DEPTH)
+
+        def list_fields(lemma: str) -> set[str]:
+            return walk.fields_read(conditions.invariants_by_name[lemma].body)
+
+        def follows(claim: str, premise: str) -> bool:
+            formula = encoder.encode_pre_state_invariant
+            query = Query(claim, {premise: formula(premise)}, (), formula(claim))
+            search = ProofSearch(
+                self.encoder_for_options, query, self.settings, own=claim, cited=[premise]
+            )
+            return search.run(is_guess=True) is None
+
+        written = (x for x in conditions.justifications if not self._is_derived(x))
+        for own in (x for x in written if x not in self.candidates):
+            with suppress(Unsupported, KeyError):
+                if (
+                    list_fields(own) == list_fields(name)
+                    and follows(name, own)
+                    and follows(own, name)
+                ):
+                    return True
+        return False
+
+    def _select(self, report: Callable[[ObligationResult], None]) -> Selection:
         while True:
             dropped = len(self._dropped)
             cells = [x for x in self.conditions.obligations if self._is_wanted(x.property_name)]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....spec.lang.lemmas import lemmas_of
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...answers.ansi_colours import Colouriser
 from ...answers.instance_bounds import name_protocol
@@ -167,6 +168,8 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
         of = p.conditions.proof.of.__name__
         if p.conditions.proof.goals is None:
             yield paint("open", f"  {of} has no invariant and no step invariant")
+        elif lemmas_of(p.conditions.proof.of) and not p.conditions.proof.goals:
+            yield paint("open", f"  {of} has only lemmas; state their goal as an `@invariant`")
         else:
             yield paint(
                 "open", f"  `goals` names no property of {of}; leave it out to prove them all"

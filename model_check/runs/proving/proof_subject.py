@@ -78,6 +78,8 @@ def read_given_lemmas(start: StartingProof, false: Sequence[str]) -> GivenLemmas
     may_drop = start.inherited or start.may_drop_lemmas
     lemmas = [x for x in conditions.invariants_by_name if may_drop and x not in conditions.goals]
     authors = [x for x in authors_lemmas(conditions) if x in lemmas]
+    if not (conditions.goals or start.inherited):  # otherwise none would be needed
+        authors = lemmas
     optional = [x for x in lemmas if x not in authors]
     return GivenLemmas(conditions, names, unused, authors, optional, false)
 

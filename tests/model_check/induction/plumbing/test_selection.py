@@ -1,6 +1,7 @@
 """``--auto`` generates the routine lemmas of a written argument, and trusts none of them."""
 
 import json
+import re
 
 import pytest
 
@@ -10,6 +11,7 @@ from ballotproof.model_check.runs.stages import inference, plumbing
 
 from ....docs.command import run_here
 
+INFER = inference.run
 VOTES = """
 from ballotproof import Cluster, Durable, Model, Node, Sort, invariant, lemma, record
 
@@ -107,6 +109,24 @@ def test_an_unsafe_twin_is_not_proved_from_the_candidates_of_the_safe_protocol(
     assert prove(tmp_path, VOTES)[0] == 0
     twin = VOTES.replace("Durable[Value | None]", "Value | None")
     assert prove(tmp_path, twin)[0] in (12, 14)
+
+
+def test_a_candidate_that_only_repeats_a_lemma_of_the_author_is_left_out(tmp_path):
+    claim = "(q, p, Vote(x)) in self.sent for p in Id for q, x in self.nodes[p].heard.items()"
+    own = f"\n    @lemma\n    def was_sent(self) -> bool:\n        return all({claim})\n"
+    code, said = prove(tmp_path, VOTES.replace("\n\nMODELS", f"{own}\n\nMODELS"), "--json")
+    assert (code, [x for x in read_lemmas(said) if "heard" in x]) == (0, []), said
+
+
+@pytest.mark.slow
+def test_without_a_goal_the_lemmas_of_the_author_are_still_answered(tmp_path):
+    few = "\n    @lemma\n    def few(self) -> bool:\n        return len(Id) != 1\n"
+    text = re.sub(r"@invariant\n.*\n.*", "pass", VOTES).replace("\n\nMODELS", f"{few}\n\nMODELS")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(inference, "run", INFER)
+        code, said = prove(tmp_path, text)
+    assert (code, "leaves out" in said, "has only lemmas" in said) == (14, False, True), said
+    assert re.search(r"(?m)^  few +not inductive +init", said), said
 
 
 def test_an_open_proof_keeps_the_lemmas_that_it_has_used(tmp_path):
