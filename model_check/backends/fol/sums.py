@@ -27,9 +27,12 @@ from .terms import Function, Term
 from .triggers import digest
 from .values import TupleValue, Value, as_term
 
-__all__ = ["SumDefinition", "SumEncoder"]
+__all__ = ["COUNT", "SumDefinition", "SumEncoder"]
 
-ZERO = t.int_literal(0)
+ZERO, ONE = t.int_literal(0), t.int_literal(1)
+
+COUNT = "a count that is used as a number"
+"""What a report calls a sum of ones. The source has a ``len`` there, or a list with that length."""
 
 MAX_REWRITES = 48
 """Each rewrite may double a sum. After this many, the rest stays inside the function."""
@@ -153,7 +156,7 @@ class SumEncoder:
             name += "+"
         function = self._known[key] = Function(name, tuple(y.sort for y in variables), t.INT)
         self.meanings[function] = meaning
-        signature.approximated[function] = "a sum"
+        signature.approximated[function] = COUNT if meaning.value is ONE else "a sum"
         total = t.apply_function(function, variables)
 
         def each(claim: Term) -> Term:

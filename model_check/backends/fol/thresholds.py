@@ -224,6 +224,9 @@ class ThresholdEncoder:
         in_goal = _quantified_sorts(negated_goal, True)
         used = in_goal.union(*(_quantified_sorts(f, True) for f in premises))
         claims: list[Intersection] = []
+        if not any(sort in self.found for sort, _ in used):  # a subgoal may name its only set
+            named = (f.range for f in t.function_symbols_in(negated_goal))
+            claims += (x for group in self._by_measure(named) for x in self._intersections(group))
         name = self.signature.sort_name
         for group in self._by_measure(sort for sort, _ in used):
             claims += self._intersections(group)

@@ -8,13 +8,14 @@ from collections.abc import Sequence
 
 from ....spec.lang.source import method_ast
 from ...backends.fol import terms as t
+from ...backends.fol.sums import COUNT
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.handler_answers import Advice, Obstacle
 from ..solving.queries import QueryEncoder
 from .counterexamples import Failure
 from .division import needs_witness
 
-__all__ = ["advise"]
+__all__ = ["advise", "advise_on_gap"]
 
 REASONS = {
     Obstacle.LITTLE_EFFORT: "it got little effort, since another failure comes first",
@@ -28,7 +29,28 @@ REASONS = {
     Obstacle.HARD: "it holds in small instances, but the solver has reached its limit before it "
     "found a proof",
 }
+GAPS = {
+    Obstacle.LOOP: (
+        "the prover knows a loop only by its invariants, which allow the following, although plain "
+        "Python does something else",
+        "say in a `@loop_invariant` what the loop keeps true, so that it excludes that",
+    ),
+    Obstacle.TRANSLATION: (
+        "plain Python raises no error in the following state, but the prover's formulas have no "
+        "value there, as for a tie: sets and dicts have no order in them",
+        "exclude that state with a `@lemma`, or make the choice unique, as `min` or `max` does",
+    ),
+}
+"""The reason and the remedy for a model that refutes the formulas, and not the code."""
 MORE_RESOURCES = 50_000_000
+AS_FACT = (
+    "let the protocol test what the argument needs, such as a count of nodes, or state that fact "
+    "about the constants as an `@assumption`"
+)
+AS_THRESHOLD = (
+    "only compare the count with a threshold, as in `2 * len(acks) > len(Id)`; to take a part of a "
+    "sorted list, give it an item for every node, as in `sorted(acks.get(n, 0) for n in Id)`"
+)
 
 
 def advise(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Advice:
@@ -38,8 +60,7 @@ def advise(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Ad
         return Advice(
             Obstacle.ARITHMETIC,
             f"it depends on {what}, of which the prover knows only bounds",
-            "let the protocol test what the argument needs, such as a count of nodes, or state "
-            "that fact about the constants as an `@assumption`",
+            AS_THRESHOLD if what == COUNT else AS_FACT,
         )
     reason = REASONS[obstacle]
     is_implication = cell.part is ObligationKind.IMPLIED
@@ -75,6 +96,10 @@ def advise(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Ad
     remedies.append("derive the hard part in a lemma of its own, with `follows_from`")
     remedy = f"{otherwise}{', or '.join(remedies)}; more effort seldom helps"
     return Advice(obstacle, reason, remedy, options=f"{only} --resources {MORE_RESOURCES}")
+
+
+def advise_on_gap(gap: Obstacle, allowed: tuple[str, ...]) -> Advice:
+    return Advice(gap, *GAPS[gap], allowed=allowed)
 
 
 def _find_approximation(encoder: QueryEncoder, failure: Failure) -> str | None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import product
 
+from msgspec.structs import replace
+
 from ....spec.lang.errors import Span
 from ....spec.lang.model import sorts_of
 from ....spec.lang.nodes.description import is_in_cluster_model
@@ -20,9 +22,9 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir import walk
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
-from ..solving.handler_answers import Answer, HandlerAnswer, Quote
+from ..solving.handler_answers import Answer, HandlerAnswer, Obstacle, Quote
 from ..solving.queries import QueryEncoder
-from .advice import advise
+from .advice import advise, advise_on_gap
 from .counterexamples import Failure
 from .goals import Subgoal, signed, signed_parts
 from .small_world import SmallWorld
@@ -48,10 +50,12 @@ def explain_failure(
     cell: ProofObligation,
     case: SymbolicActionResult | None,
     failure: Failure,
+    gap: Obstacle | None = None,
 ) -> HandlerAnswer:
-    """Describe a failure of one case of an obligation's action, or of one without cases."""
+    """Describe a failure of one case of an obligation's action, or of one without cases. With a
+    ``gap``, its world is a counterexample only to the formulas."""
     world = failure.world
-    return HandlerAnswer(
+    found = HandlerAnswer(
         name_handler(cell, case),
         Answer.UNDECIDED if world is None else Answer.NOT_INDUCTIVE,
         _find_conjunct(encoder, cell, failure),
@@ -60,6 +64,10 @@ def explain_failure(
         failure.needed,
         advise(encoder, cell, failure) if world is None else None,
     )
+    if gap is None:
+        return found
+    advice = advise_on_gap(gap, found.counterexample)
+    return replace(found, answer=Answer.UNDECIDED, counterexample=(), advice=advice)
 
 
 def _follow_origins(subgoal: Subgoal, world: SmallWorld | None) -> list[tuple[Term, bool]]:

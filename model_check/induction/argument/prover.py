@@ -31,7 +31,7 @@ from .counterexamples import Judge
 from .explanation import explain_failure, name_handler
 from .fitting import FittedWorlds
 from .partial_model import PartialModel
-from .python_replay import is_true_counterexample
+from .python_replay import find_gap, is_true_counterexample
 from .query_cache import QueryCache
 from .search import MODELS, ProofSearch
 
@@ -378,7 +378,9 @@ class ArgumentProver(Prover):
                     if search.is_late and failure.world is None:
                         return ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
                     self._may_persist &= is_brief or self._has_other_way(cell)
-                    answers[handler] = explain_failure(encoder, cell, case, failure)
+                    world = failure.world
+                    gap = find_gap(encoder, cell, case, failure.subgoal, world) if world else None
+                    answers[handler] = explain_failure(encoder, cell, case, failure, gap)
                     continue
                 lemmas = search.used
                 if search.is_hard:

@@ -4,8 +4,9 @@ A small world expands its quantifiers over a few integers, and knows some functi
 axioms. So its model may be no counterexample. It is one if, in plain Python, the assumptions hold,
 no lemma that the obligation may assume is false, and the step is taken and breaks the lemma.
 
-A step through a loop with an invariant stands for more than Python does. Of such a counterexample,
-only the state is evaluated.
+The formulas of some steps stand for more than Python does: a loop is known only by its invariant,
+and a tie counts as an error. A model that exploits this refutes the obligation, so the search may
+stop. But it is no counterexample to the code, and :func:`find_gap` tells the two apart.
 """
 
 from __future__ import annotations
@@ -16,12 +17,14 @@ from typing import Any
 
 from ....spec.lang.errors import SpecError
 from ....spec.lang.execute import Execution, Snapshot
+from ....spec.lang.leniency import is_error_of_translation
 from ....spec.lang.model import sorts_of
 from ....spec.lang.quorum import majority
 from ....spec.lang.values import Map, SubsetOf, Universe
 from ...backends.codec import Codec, State, Value
 from ...backends.fol import terms as t
 from ...backends.fol import values as v
+from ...backends.fol.assertions import is_loop_invariant
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Term
@@ -33,12 +36,13 @@ from ..obligations.proof_obligations import (
     ProofObligation,
     model_without_sort_sizes,
 )
+from ..solving.handler_answers import Obstacle
 from ..solving.queries import QueryEncoder
 from .explanation import find_partial_expression
 from .goals import Subgoal
 from .small_world import SmallWorld
 
-__all__ = ["WorldReader", "is_true_counterexample"]
+__all__ = ["WorldReader", "find_gap", "is_true_counterexample"]
 
 RAISING = n.Unwrap | n.SeqItem | n.Div | n.Mod
 """The definedness of other expressions may be a condition of their encoding, and not an error."""
@@ -58,35 +62,90 @@ def is_true_counterexample(
     try:
         if not all(conditions.proof.evaluate_assumptions(python.model, python.universe).values()):
             return False
-        state = (*reader.read_state(), *(0,) * python.counts_restarts)
+        state = _read_state(reader, python)
     except SpecError:
         return False
-
-    def holds(name: str, *states: Snapshot) -> object:
-        return evaluate_or_error(lambda: python.holds(name, *states))
-
-    if any(holds(x, state) is False for x in lemmas):
+    if any(_evaluate(python, x, state) is False for x in lemmas):
         return False
-    name, is_initial = cell.property_name, conditions.is_initiation(cell)
-    cases = [case] if case else encoder.cases_of_definedness.get(cell.name, ())
-    if any(x.loops for x in cases) or name in conditions.premises:
+    if cell.property_name in conditions.premises:
         return True
+    may_differ = _find_approximation(encoder, cell, case, subgoal, world) is not None
+    return may_differ or bool(_fail_in_python(encoder, cell, case, reader, python))
+
+
+def find_gap(
+    encoder: QueryEncoder,
+    cell: ProofObligation,
+    case: SymbolicActionResult | None,
+    subgoal: Subgoal,
+    world: SmallWorld,
+) -> Obstacle | None:
+    """Say why plain Python does not fail in a model that :func:`is_true_counterexample` accepts.
+    Return None if it does, or if the claim is one that Python does not evaluate."""
+    if cell.property_name in encoder.conditions.premises:
+        return None
+    if (e := find_partial_expression(encoder, subgoal, world)) and is_loop_invariant(e):
+        return None
+    gap = _find_approximation(encoder, cell, case, subgoal, world)
+    if gap is None and cell.part is not ObligationKind.DEFINED:
+        return None
+    reader = WorldReader(encoder, world)
+    python = Execution(reader.codec.model, reader.codec.universe)
+    failure = _fail_in_python(encoder, cell, case, reader, python)
+    if isinstance(failure, SpecError) and is_error_of_translation(failure):
+        return Obstacle.TRANSLATION  # the reference raises it, and the code on its own does not
+    return None if failure else gap
+
+
+def _find_approximation(
+    encoder: QueryEncoder,
+    cell: ProofObligation,
+    case: SymbolicActionResult | None,
+    subgoal: Subgoal,
+    world: SmallWorld,
+) -> Obstacle | None:
+    """Say how an obligation may demand more than that Python does not fail."""
     if cell.part is ObligationKind.DEFINED:
         if not isinstance(find_partial_expression(encoder, subgoal, world), RAISING):
-            return True
+            return Obstacle.TRANSLATION
+    cases = [case] if case else encoder.cases_of_definedness.get(cell.name, ())
+    return Obstacle.LOOP if any(x.loops for x in cases) else None
+
+
+def _evaluate(python: Execution, name: str, *states: Snapshot) -> object:
+    return evaluate_or_error(lambda: python.holds(name, *states))
+
+
+def _read_state(reader: WorldReader, python: Execution) -> Snapshot:
+    return (*reader.read_state(), *(0,) * python.counts_restarts)
+
+
+def _fail_in_python(
+    encoder: QueryEncoder,
+    cell: ProofObligation,
+    case: SymbolicActionResult | None,
+    reader: WorldReader,
+    python: Execution,
+) -> bool | SpecError:
+    """Return whether the model's step breaks the lemma; for definedness, its error if any."""
+    name, is_initial = cell.property_name, encoder.conditions.is_initiation(cell)
+    state = _read_state(reader, python)
+    if cell.part is ObligationKind.DEFINED:
         if cell.action is None:
-            return isinstance(holds(name, state), SpecError)
-        steps = python.initial() if is_initial else python.steps_of(cell.action_name, state)
-        return isinstance(evaluate_or_error(lambda: bool([*steps])), SpecError)
+            outcome = _evaluate(python, name, state)
+        else:
+            steps = python.initial() if is_initial else python.steps_of(cell.action_name, state)
+            outcome = evaluate_or_error(lambda: bool([*steps]))
+        return outcome if isinstance(outcome, SpecError) else False
     if cell.action is None or case is None:
-        return holds(name, state) is not True
+        return _evaluate(python, name, state) is not True
     try:
         given = reader.read_arguments(cell.action, case)
         targets = [*(python.initial() if is_initial else _take(python, cell, state, given))]
     except SpecError:  # the obligation of definedness shows it
         return False
     before = (state,) * (cell.part is ObligationKind.STEP)
-    return any(holds(name, *before, x) is not True for x in targets)
+    return any(_evaluate(python, name, *before, x) is not True for x in targets)
 
 
 def _take(

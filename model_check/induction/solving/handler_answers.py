@@ -31,6 +31,10 @@ class Obstacle(Enum):
     NO_PROOF = "no proof"
     """No instance of any lemma contradicts the solver's model, but that model is not small."""
     SPURIOUS = "spurious counterexample"
+    LOOP = "loop"
+    """A loop's invariants allow a step that breaks the lemma, but plain Python takes another."""
+    TRANSLATION = "translation"
+    """The formulas need a condition without which Python raises no error, such as having no tie."""
     NO_STATE = "no small state"
     TOO_LARGE = "too large"
     """The solver has reached its limit, in the small worlds too."""
@@ -40,13 +44,15 @@ class Obstacle(Enum):
 
 class Advice(msgspec.Struct, frozen=True):
     """What to do about an undecided goal. ``reason`` and ``remedy`` are clauses. ``line`` can be
-    pasted into the class of lemmas, or else ``options`` after the command."""
+    pasted into the class of lemmas, or else ``options`` after the command. ``allowed`` describes
+    a state or step that only the formulas count as a failure, line by line."""
 
     obstacle: Obstacle
     reason: str
     remedy: str
     line: str = ""
     options: str = ""
+    allowed: tuple[str, ...] = ()
 
 
 class Quote(msgspec.Struct, frozen=True):

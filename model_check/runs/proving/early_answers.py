@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from ...induction.obligations.proof_obligations import ObligationKind, VerificationConditions
 from ...induction.solving.handler_answers import Answer, Obstacle
 from ...induction.solving.prover import ObligationResult
-from .lemma_table import ANY_STATE, LemmaRow, explain_lemma
+from .lemma_table import ANY_STATE, NOT_IMPLIED, LemmaRow, explain_lemma
 
 __all__ = ["EarlyAnswers"]
 
@@ -59,6 +59,8 @@ class EarlyAnswers:
         if (failure := next(final, None)) is None:
             return []
         lines = [f"  {name} is {failure.answer.value} for {failure.handler}"]
+        if failure.handler == ANY_STATE and failure.answer is Answer.NOT_INDUCTIVE:
+            lines = [f"  {name} is {NOT_IMPLIED}"]
         if not self._has_explained:
             claim, self._has_explained = conditions.invariants_by_name.get(name), True
             row = LemmaRow(

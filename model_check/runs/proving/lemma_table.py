@@ -16,6 +16,7 @@ from .prove import ProofResult
 
 __all__ = [
     "ANY_STATE",
+    "NOT_IMPLIED",
     "LemmaRow",
     "advise_on_lemmas",
     "explain_lemma",
@@ -25,14 +26,15 @@ __all__ = [
 ]
 
 ANY_STATE = "any state"
+NOT_IMPLIED = "not implied by the lemmas"
 MOST_ROWS, MOST_HANDLERS, MOST_TESTS = 8, 3, 4
 SEVERITY = {x: i for i, x in enumerate(Answer)}
 
 
 class LemmaRow(msgspec.Struct, frozen=True, kw_only=True):
-    """A lemma or a property at ``place``, with its worst answer. The row ``defined`` says whether
-    any handler or lemma can raise an error. A loop invariant has a row only if it fails.
-    ``edited`` is true if it is new or has changed since
+    """A lemma or a property at ``place``, with the worst answer of its steps, or else that of
+    ``any state``. The row ``defined`` says whether any handler or lemma can raise an error. A loop
+    invariant has a row only if it fails. ``edited`` is true if it is new or has changed since
     the last run. ``handlers`` has the answer for each action, or for each of its handlers if one
     fails. ``any state`` stands for following from other lemmas, which ``uses`` names."""
 
@@ -71,7 +73,8 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
             rows += _tabulate_loop_invariants(handlers)
             handlers = [x for x in handlers if _failing_loop_invariant(x) is None]
         if handlers:
-            worst = max((x.answer for x in handlers), key=SEVERITY.__getitem__)
+            steps = [x for x in handlers if x.handler != ANY_STATE and x.answer is not Answer.HOLDS]
+            worst = max((x.answer for x in steps or handlers), key=SEVERITY.__getitem__)
             row = LemmaRow(
                 name=name,
                 place=places.get(name, ""),
@@ -104,6 +107,14 @@ def _tabulate_loop_invariants(handlers: list[HandlerAnswer]) -> Iterator[LemmaRo
         yield LemmaRow(name=name, place=place, answer=worst, edited=False, handlers=own, uses=[])
 
 
+def _name_failure(row: LemmaRow, x: HandlerAnswer) -> str:
+    """Name a handler, and its answer if the row has another."""
+    if row.answer in (x.answer, Answer.FALSE):
+        return x.handler
+    is_refuted = x.answer is Answer.NOT_INDUCTIVE
+    return NOT_IMPLIED if is_refuted else f"{x.handler} {x.answer.value}"
+
+
 def format_lemma_table(
     rows: Sequence[LemmaRow], paint: Colouriser, *, details: bool
 ) -> Iterator[str]:
@@ -113,10 +124,7 @@ def format_lemma_table(
     shown = [x for x in rows if details or x in few]
     labels = [f"{x.name} (edited)" if x.edited else x.name for x in shown]
     for row, label in zip(shown, labels, strict=True):
-        where = [
-            x.handler if row.answer in (x.answer, Answer.FALSE) else f"{x.handler} {x.answer.value}"
-            for x in row.failures
-        ]
+        where = [_name_failure(row, x) for x in row.failures]
         if len(where) > MOST_HANDLERS and not details:
             where[MOST_HANDLERS - 1 :] = [f"and {len(where) - MOST_HANDLERS + 1} more"]
         answer = row.answer.value.ljust(len(Answer.NOT_INDUCTIVE.value) if where else 0)
@@ -144,9 +152,10 @@ def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = Fals
     if _failing_loop_invariant(failure):
         where = ", from this state where all lemmas hold" if is_refuted else ""
         yield f"the loop invariant {row.name} is not proved for {handler}{where}:"
+    elif not row.place and is_refuted:
+        yield f"{handler} may raise an error in this state, where all lemmas hold:"
     elif not row.place:
-        where = " in this state, where all lemmas hold" if is_refuted else ""
-        yield f"{handler} may raise an error{where}:"
+        yield f"{handler} is not proved to have a result:"
     elif not is_refuted:
         yield f"{row.name} is neither proved nor refuted for {handler}:"
     elif handler == ANY_STATE:
@@ -171,7 +180,8 @@ def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = Fals
     else:
         yield f"{quote(conjunct)} is the hard part"
     if failure.advice is not None:
-        yield f"  reason: {failure.advice.reason}"
+        yield f"  reason: {failure.advice.reason}{':' * bool(failure.advice.allowed)}"
+        yield from (f"    {x}" for x in failure.advice.allowed)
 
 
 def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:

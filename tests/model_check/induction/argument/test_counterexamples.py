@@ -1,5 +1,6 @@
 """A small world fits the protocol, and its counterexample is one in plain Python."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -129,3 +130,104 @@ def test_a_majority_is_not_everybody(tmp_path):
     assert list_failures(read_answer(said)[1]["outputs_are_chosen"]) == {
         "receive(Pick)": "not inductive"
     }
+
+
+PEERS = """
+from ballotproof import Cluster, Model, Node, Sort, invariant, lemma, record
+
+
+class Id(Sort): ...
+
+
+@record
+class Ping:
+    n: int
+
+
+class Peer(Node[Id, Ping, int]):
+    seen: dict[Id, int] = {{}}
+
+    def on_request(self, request: Ping) -> None:
+        self.broadcast(Ping(1))
+
+    def on_message(self, sender: Id, message: Ping) -> None:
+        if {guard}:
+            self.seen[sender] = message.n
+        {statement}
+
+
+class Peers(Cluster[Peer]):
+    def requests(self, node: Id) -> frozenset[Ping]:
+        return frozenset({{Ping(1)}})
+
+    @invariant
+    def goal(self) -> bool:
+        return {goal}
+
+
+class Lemmas(Peers):
+    @lemma
+    def all_ones(self) -> bool:
+        return all(m.n == 1 for _, _, m in self.sent)
+
+    @lemma
+    def kept(self) -> bool:
+        return all(v == 1 for n in Id for v in self.nodes[n].seen.values())
+
+
+MODELS = [Model(name="three", protocol=Peers, sizes={{Id: 3}})]
+"""
+
+
+def prove_peers(
+    folder,
+    statement,
+    *options,
+    guard="not self.seen",
+    goal="all(x >= 0 for _, x in self.outputs)",
+):
+    text = PEERS.format(statement=statement, guard=guard, goal=goal)
+    (folder / "peers.py").write_text(text, "utf-8")
+    return run_here(["prove", "peers.py", "--jobs=1", *options], folder)
+
+
+@pytest.mark.parametrize(
+    ("statement", "name", "obstacle"),
+    [
+        ("self.send(next(k for k in self.seen), Ping(1))", "defined", "translation"),
+        (
+            "for k in self.seen:\n            self.send(k, Ping(1))\n            break",
+            "all_ones",
+            "loop",
+        ),
+    ],
+)
+def test_what_only_the_formulas_allow_is_no_counterexample(tmp_path, statement, name, obstacle):
+    code, said = prove_peers(tmp_path, statement, "--json")
+    row, advice = read_answer(said)[1][name], advice_of(said, name)
+    assert (code, row["answer"], advice["obstacle"]) == (14, "undecided", obstacle)
+    assert advice["allowed"]
+    assert not any(x["counterexample"] for x in row["handlers"])
+
+
+def test_an_error_that_python_raises_is_a_counterexample(tmp_path):
+    statement = "self.output(min(v for k, v in self.seen.items() if k == sender or len(Id) > 2))"
+    _, said = prove_peers(tmp_path, statement, "--json")
+    assert list_failures(read_answer(said)[1]["defined"]) == {"receive": "not inductive"}
+
+
+def test_a_majority_that_only_the_goal_names_has_a_member(tmp_path):
+    seen = "self.nodes[n].seen"
+    goal = f"all(2 * len({seen}) <= len(Id) or min({seen}.values()) == 1 for n in Id)"
+    code, said = prove_peers(tmp_path, "pass", "--certify=out", guard="True", goal=goal)
+    assert code == 0, said
+
+
+def test_a_row_is_undecided_if_its_steps_are_and_the_advice_for_a_count_helps(tmp_path):
+    least = "min(sorted({}, reverse=True)[: len(Id) // 2 + 1])"
+    statement = f"if 2 * len(self.seen) > len(Id): self.output({least})"
+    _, said = prove_peers(tmp_path, statement.format("self.seen.values()"), "--details")
+    assert re.search(r"goal +undecided +not implied by the lemmas, receive\(Ping\)\n", said), said
+    assert "it depends on a count that is used as a number" in said
+    code, said = prove_peers(tmp_path, statement.format("(self.seen.get(n, 0) for n in Id)"))
+    assert code == 0, said
