@@ -18,6 +18,7 @@ from spec_text import (
     spec_modules,
 )
 
+from ballotproof import NoViolationFound
 from ballotproof.model_check.answers.instance_bounds import instance_bounds_of
 from ballotproof.spec.lang import AssumptionFails, Deadlocks, Holds, Model, Protocol, Violated
 
@@ -235,6 +236,8 @@ def instance(model: Model) -> list[str]:
 
 def expectation(model: Model) -> str:
     match model.expect:
+        case NoViolationFound():
+            return "no violation is found"
         case Holds(states=None):
             return "holds"
         case Holds(states, depth):

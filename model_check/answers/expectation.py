@@ -20,6 +20,8 @@ from .verdict import (
     Verdict,
     Violated,
     exit_code_of_verdict,
+    has_spent_budget,
+    warnings_of,
 )
 
 __all__ = ["Outcome", "format_expectation", "has_other_counts", "outcome_of"]
@@ -55,6 +57,9 @@ def outcome_of(
     model that unexpectedly holds, or has other figures, has ``UNEXPECTED``.
     """
     code = exit_code_of_verdict(verdict, strict=strict)
+    if isinstance(expect, expected.NoViolationFound) and has_spent_budget(verdict):
+        code = ExitCode.VACUOUS if strict and warnings_of(verdict) else ExitCode.HOLDS
+        return Outcome(verdict, expect, True, (), code)
     if expect is None or isinstance(verdict, Unknown):
         return Outcome(verdict, expect, None, (), code)
     same, differences = _compare_with_expectation(verdict, expect, shortest)
@@ -81,6 +86,8 @@ def _compare_with_expectation(
     """Return whether the verdict is of the expected kind, and a sentence for each difference."""
     other = [f"should be: {format_expectation(expect)}"]
     match expect:
+        case expected.NoViolationFound():
+            return (True, []) if isinstance(verdict, Holds) else (False, other)
         case expected.Holds(_, depth):
             if not isinstance(verdict, Holds):
                 return False, other
@@ -145,6 +152,8 @@ def format_expectation(expect: expected.Expectation) -> str:
         return "" if count is None else f" in {count} step{'s' * (count != 1)}"
 
     match expect:
+        case expected.NoViolationFound():
+            return "no violation found"
         case expected.Holds(states, depth, orbits):
             figures = [] if states is None else [f"{states:,} states"]
             figures += [] if orbits is None else [f"{orbits:,} orbits"]

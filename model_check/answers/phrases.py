@@ -35,6 +35,8 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
     match why:
         case StopReason.STATES:
             return "stopped at the state limit"
+        case StopReason.BUDGET:
+            return "no violation found in a partial search"
         case StopReason.TIME:
             return f"stopped at the time limit{by}"
         case StopReason.MEMORY:

@@ -21,7 +21,7 @@ from .json_output import first_counterexample_as_itf_text, violations_of
 from .player import TraceData, build_trace_data
 from .terminal import chart_characters_for, width
 from .text_report import ModelResult, format_full_report, format_warnings
-from .verdict import ExitCode, Verdict, headline, warnings_of
+from .verdict import ExitCode, Verdict, has_spent_budget, headline, warnings_of
 
 __all__ = ["Result", "pair_with_origin"]
 
@@ -50,8 +50,10 @@ class Result:
 
     @property
     def ok(self) -> bool:
-        """Whether every property holds for the instance that was checked."""
-        return bool(self.verdict) and self._outcome.code is not ExitCode.VACUOUS
+        """Whether every property holds for the instance that was checked. For a model that expects
+        ``NoViolationFound()``, it is enough that its budget of work has found no violation."""
+        is_pass = bool(self.verdict) or has_spent_budget(self.verdict)
+        return is_pass and self._outcome.code is not ExitCode.VACUOUS
 
     @property
     def states(self) -> int:

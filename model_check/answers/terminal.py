@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import os
+import re
+import textwrap
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, TextIO
 
 if TYPE_CHECKING:
     from .space_time import Marks
 
-__all__ = ["can_encode", "chart_characters_for", "width", "wrap_comma_separated"]
+__all__ = ["can_encode", "chart_characters_for", "width", "wrap_comma_separated", "wrap_note"]
+
+_TO_COPY = re.compile(r"(^|:) +ballotproof |  # ")
 
 
 def width() -> int:
@@ -35,6 +39,22 @@ def can_encode(stream: TextIO, text: str) -> bool:
     except (UnicodeEncodeError, LookupError):
         return False
     return True
+
+
+def wrap_note(text: str, indent: str, room: int) -> list[str]:
+    """Wrap a line between its words, and indent the further parts. A line that is meant to be
+    copied stays whole: a command of ballotproof, or code with a comment."""
+    if len(indent + text) <= room or _TO_COPY.search(text):
+        return [indent + text]
+    first = indent + " " * (len(text) - len(text.lstrip()))
+    return textwrap.wrap(
+        text.lstrip(),
+        max(room, len(first) + 20),
+        initial_indent=first,
+        subsequent_indent=first + "  ",
+        break_long_words=False,
+        break_on_hyphens=False,
+    )
 
 
 def wrap_comma_separated(indent: str, words: Sequence[str]) -> Iterator[str]:

@@ -36,6 +36,7 @@ from .verdict import (
     Unknown,
     Verdict,
     Violation,
+    has_spent_budget,
     headline,
     holds_vacuously,
     verdict_json_keyword,
@@ -121,7 +122,9 @@ class ModelResult:
 # ------------------------------------------------------------------------------------- phrases
 def verdict_colour_role(code: ExitCode, verdict: Verdict | None) -> str:
     """Return the colour role of a verdict."""
-    if holds_vacuously(verdict) or (isinstance(verdict, Holds) and verdict.evidence.remarks.caveat):
+    if has_spent_budget(verdict) or holds_vacuously(verdict):
+        return "open"
+    if isinstance(verdict, Holds) and verdict.evidence.remarks.caveat:
         return "open"
     if code is ExitCode.HOLDS:
         return "good"
@@ -188,7 +191,8 @@ def format_result_line(
     verdict = result.outcome.verdict
     evidence = verdict.evidence
     mark = paint("good", "ok   ") if not result.needs_attention else paint("bad", "FAIL ")
-    if isinstance(verdict, Unknown) or (holds_vacuously(verdict) and not result.needs_attention):
+    is_unknown = isinstance(verdict, Unknown) and not has_spent_budget(verdict)
+    if is_unknown or (holds_vacuously(verdict) and not result.needs_attention):
         mark = paint("open", "open ")  # neither refuted nor shown
     expected = ", as expected" if result.outcome.as_expected else ""
     if brief:
@@ -456,7 +460,7 @@ def format_expectation_result(outcome: Outcome, paint: Colouriser) -> list[str]:
         assert outcome.expect is not None
         return [f"this cannot tell whether it is as expected: {format_expectation(outcome.expect)}"]
     if outcome.as_expected:
-        if isinstance(outcome.verdict, Holds):
+        if isinstance(outcome.verdict, Holds | Unknown):
             return [paint("good", "as expected")]
         return [paint("good", "as expected: the model says so, and the exit code is 0")]
     return [paint("bad", f"not as expected: {text}") for text in outcome.differences]
@@ -621,6 +625,7 @@ def _format_counts_of_results(
         if untested := next((x for v in verdicts if (x := v.evidence.remarks.caveat)), ""):
             return paint("open", f"{untested}: no violation in {pluralise(len(results), 'model')}")
         empty = Counter(headline(v) for v in verdicts if holds_vacuously(v))
+        empty.update("the search was partial" for v in verdicts if has_spent_budget(v))
         said += "".join(f", but in {number} of them {what}" for what, number in empty.items())
         return paint("open" if empty else "good", said)
     words = ", ".join(dict.fromkeys(_failure_category(r) for r in results if r.needs_attention))

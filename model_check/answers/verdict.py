@@ -44,6 +44,7 @@ __all__ = [
     "Violation",
     "exit_code_of_kind",
     "exit_code_of_verdict",
+    "has_spent_budget",
     "headline",
     "holds_vacuously",
     "verdict_json_keyword",
@@ -255,6 +256,11 @@ NOT_AWAITED = "not waited for"
 """The qualifier of a search that was stopped because an earlier stage had found a failing run."""
 
 
+def has_spent_budget(verdict: Verdict | None) -> bool:
+    """Whether a model that expects ``NoViolationFound()`` has had all its work, without a find."""
+    return isinstance(verdict, Unknown) and verdict.why is StopReason.BUDGET
+
+
 def holds_vacuously(verdict: Verdict | None) -> bool:
     """Whether a model holds only because it has no property, or because no step is allowed."""
     return isinstance(verdict, Holds) and (
@@ -288,6 +294,8 @@ def _plain_headline(verdict: Verdict) -> str:
             return f"assumption {assumption} is false"
         case Unknown(evidence) if evidence.remarks.qualifier == NOT_AWAITED:
             return "unknown: stopped since another stage has failed"
+        case Unknown(evidence, StopReason.BUDGET):
+            return describe_stop_reason(StopReason.BUDGET, evidence)
         case Unknown(evidence, why):
             return f"unknown: {describe_stop_reason(why, evidence)}"
         case _:
@@ -327,7 +335,7 @@ def exit_code_of_verdict(verdict: Verdict, *, strict: bool = False) -> ExitCode:
                     | StopReason.NOTHING
                 ):
                     return ExitCode.INCONCLUSIVE
-                case StopReason.IMPORT:
+                case StopReason.IMPORT | StopReason.BUDGET:
                     return ExitCode.INCONCLUSIVE
                 case StopReason.INTERRUPTED:
                     return ExitCode.INTERRUPTED
@@ -370,8 +378,16 @@ def violations_of(verdict: Verdict) -> Sequence[Violation]:
 
 
 def warnings_of(verdict: Verdict) -> list[UnusedCodeWarning]:
-    """Return all that weakens "holds"; for any other verdict, only the urgent warnings."""
+    """Return all that weakens a pass; for any other verdict, only the urgent warnings."""
     evidence = verdict.evidence
+    if has_spent_budget(verdict):
+        said = [
+            *(f"{x.name} was never enabled so far" for x in evidence.dead),
+            *(f"{x} is vacuous so far: its premise never holds" for x in evidence.vacuous),
+            *(f"{x} was not reached so far" for x in evidence.unreached),
+            *(f"{x} was not checked: liveness needs a complete search" for x in evidence.unjudged),
+        ]
+        return [*map(UnusedCodeWarning, said), *evidence.warnings]
     if not isinstance(verdict, Holds):
         return [x for x in evidence.warnings if x.urgent]
     return [

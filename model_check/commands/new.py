@@ -19,7 +19,7 @@ import click
 from ...spec import lang
 from ...spec.lang.cluster import Cluster
 from ...spec.lang.errors import UsageError
-from ...spec.lang.model import Holds, Model
+from ...spec.lang.model import Model, NoFailure, NoViolationFound
 from ...spec.lang.node import HANDLERS, Node
 from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.nodes.variants import cluster_for
@@ -136,6 +136,8 @@ class {name}(Cluster[{name}Node]):
         return sum(1 for n in Id if self.nodes[n].has_won) <= 1
 
 
+# `check` searches every state of a model. If yours grows too large for that, keep its size, and
+# give it `expect=NoViolationFound()`: it then passes after a fixed amount of search and sampling.
 MODELS = [Model(name="3 nodes", protocol={name}, sizes={{Id: 3}})]
 '''
 NODE_VARIANT = '''\
@@ -377,7 +379,7 @@ def own_models_of(protocol: type[Protocol]) -> list[Model]:
 def models_to_copy(protocol: type[Protocol]) -> list[Model]:
     """Return the models that hold, or all if the protocol is a known bug and has none."""
     own = own_models_of(protocol)
-    return [x for x in own if isinstance(x.expect, Holds | None)] or own
+    return [x for x in own if isinstance(x.expect, NoFailure)] or own
 
 
 def exclude_failing_models(protocol: type[Protocol]) -> str:
@@ -389,14 +391,18 @@ def exclude_failing_models(protocol: type[Protocol]) -> str:
 
 
 def reset_expectation(protocol: type[Protocol]) -> str:
-    """Return the argument that drops the counts of the base. A known bug keeps its violation."""
-    return ", expect=None" * isinstance(models_to_copy(protocol)[0].expect, Holds | None)
+    """Return the argument that drops the counts of the base. A known bug keeps its violation, and a
+    model that is too large to finish keeps its budget."""
+    models = models_to_copy(protocol)
+    if any(isinstance(x.expect, NoViolationFound) for x in models):
+        return ', expect=None if hasattr(model.expect, "states") else model.expect'
+    return ", expect=None" * isinstance(models[0].expect, NoFailure)
 
 
 def _has_short_variants(cluster: type[Any]) -> bool:
     """Whether a subclass of the node inherits this very cluster, and only models that hold."""
     node, *others = roles_of(cluster)
-    are_kept = all(isinstance(x.expect, Holds | None) for x in own_models_of(cluster))
+    are_kept = all(isinstance(x.expect, NoFailure) for x in own_models_of(cluster))
     is_together = node.__module__ == cluster.__module__
     return are_kept and is_together and not others and cluster_for(node) is cluster
 

@@ -39,7 +39,7 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ...spec.lang.lemmas import lemmas_of
-from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.model import Model, constants_of, expectation_after_change, sorts_of
 from ...spec.lang.nodes.description import is_cluster, is_node_class, roles_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
@@ -608,7 +608,11 @@ def own_or_inherited_models(
             quick = [_with_settings_of_other_bases(m, protocol) for m in quick]
             return [
                 FoundModel(
-                    shown, replace(m, protocol=protocol, expect=None, slow=False), is_chosen=True
+                    shown,
+                    replace(
+                        m, protocol=protocol, expect=expectation_after_change(m.expect), slow=False
+                    ),
+                    is_chosen=True,
                 )
                 for m in _with_unique_names(_select_new_properties(quick, protocol))
             ]

@@ -19,7 +19,7 @@ from typing import Any, Union, assert_never, get_args, get_origin
 from ...spec.lang import quorum
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
-from ...spec.lang.model import Model, constants_of, is_class, sorts_of
+from ...spec.lang.model import Model, constants_of, expectation_after_change, is_class, sorts_of
 from ...spec.lang.network import (
     BagNetwork,
     FifoNetwork,
@@ -112,7 +112,7 @@ def apply_overrides(model: Model, overrides: Overrides) -> Model:
         constants=constants,
         network=model.network if overrides.network is None else parse_network(overrides.network),
         restarts=model.restarts if overrides.restarts is None else overrides.restarts,
-        expect=None,
+        expect=expectation_after_change(model.expect),
     )
     if overrides.network is None and overrides.restarts is None:
         return changed

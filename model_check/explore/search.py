@@ -60,6 +60,7 @@ class StopReason(Enum):
     NOTHING = "nothing was explored"
     IMPORT = "left out by the import"
     RECOVERY = "no recovery within the limit"
+    BUDGET = "budget of work"  # of a model that expects `NoViolationFound()`
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,6 +191,8 @@ class SearchProgress(SearchCounts):
     """Lines about variables that seem unbounded (:mod:`.unbounded_growth`)."""
     notice: str = ""
     """A finding that the user should hear of at once, while the search goes on."""
+    work: float | None = None
+    """What a reduced search of node code has done, in units of about a microsecond."""
 
 
 @dataclass(slots=True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..explore.search import LimitReached, StopReason
+from ..explore.search import LimitReached, SearchProgress, StopReason
 from .search import ReducedSearch
 
 __all__ = ["BriefSearch"]
@@ -17,3 +17,8 @@ class BriefSearch(ReducedSearch):
         if self.most_work is not None and self._work() > self.most_work:
             raise LimitReached(StopReason.STATES)
         super().report_progress()
+
+    def describe_progress(self) -> SearchProgress:
+        progress = super().describe_progress()
+        progress.work = self._work()
+        return progress

@@ -155,6 +155,9 @@ class ModelPlans:
             self.models.deadline,
             on_end=self.on_stage_end,
         )
+        if subject is not None:
+            subject.give_short_turn = partial(self.models.give_short_turn, subject)
+            subject.describe_stages = partial(_describe_stages, runner.records)
         self._runs.append((written, subject, runner))
         return runner
 
@@ -221,6 +224,12 @@ class ModelPlans:
             remarks = replace(remarks, sampled=sampled.value)
         first.amend(remarks=remarks, stages=stages)
         _add_warnings(first, judgement)
+
+
+def _describe_stages(records: Sequence[Record]) -> list[str]:
+    ran = [x for x in records if x.name in STAGES and not isinstance(x.outcome, NotApplicable)]
+    warnings = (line for x in ran for each in x.warnings for line in format_warning(each))
+    return [*format_stages([*map(describe_stage, ran)]), *warnings]
 
 
 def _add_warnings(result: ModelResult, judgement: Judgement) -> None:

@@ -12,31 +12,35 @@ from typing import TYPE_CHECKING, Literal
 
 from ...spec.lang.errors import BallotproofError, SpecError, Unsupported
 from ...spec.lang.graded_model import GradedModel
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, NoFailure, NoViolationFound
 from ...spec.lang.model import Violated as ExpectViolated
 from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
-from ..answers.instance_bounds import InstanceBounds
+from ..answers.instance_bounds import InstanceBounds, liveness_property_names
+from ..answers.phrases import pluralise
 from ..answers.text_report import ModelResult
 from ..answers.verdict import (
     NOT_AWAITED,
+    ExitCode,
     Holds,
     ImportTimeoutError,
     Unknown,
     Verdict,
     Violated,
     exit_code_of_verdict,
+    violations_of,
 )
-from ..checking.check import SearchOrder, check, simulate
+from ..checking.check import SearchOrder, check, raise_if_interrupted, simulate
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
 from ..explore.cpu_limit import CpuLimit
-from ..explore.search import Report, StopReason
+from ..explore.search import Limits, Report, StopReason
 from ..explore.system import UnreachedLine, UnusedCodeWarning
 from ..support.supervision import tell_supervisor
-from ..support.time_limit import Deadline
+from ..support.time_limit import Deadline, poll_deadline
+from . import budgets
 from .options import Options
 from .settings import (
     apply_options_to_model,
@@ -57,8 +61,8 @@ Method = Literal["check", "bound", "simulate"]
 AFTER_FAILURE_S = 3.0
 """After a sampled violation, each written model gets this much CPU time to find a shorter one."""
 
-MOST_CHOSEN_STATES = 500_000
-"""The budget of a search that is not reduced, in an instance that ``check`` has chosen."""
+GIVEN_UP = StopReason.TIME, StopReason.MEMORY, StopReason.INTERRUPTED
+"""After these, the report says how to accept a partial search."""
 
 GUARANTEES_S = 12.0
 """The time for the second search of a model whose auxiliary property is violated."""
@@ -89,6 +93,8 @@ class ModelRun:
         self.results: list[ModelResult] = []
         self._unsafe: dict[type, GuaranteeStatus] = {}
         self._walks = simulation_settings_from_options(options)
+        self._early: list[tuple[Model, Verdict]] = []
+        """The searches that have ended within their short turn."""
 
     def check_model(
         self,
@@ -102,6 +108,31 @@ class ModelRun:
         error in its specification is its result, and the others go on."""
         self.results.append(self._check_model(found, report, subject, is_refuted))
         return self.results[-1]
+
+    def give_short_turn(self, subject: Subject, deadline: Deadline) -> Verdict | None:
+        """Search the written models until one outgrows a small budget, and return the first
+        unexpected violation of a guarantee. :meth:`check_model` reuses the searches that end, and
+        reports any error."""
+        from .auxiliary import violates_only_auxiliary  # noqa: PLC0415  # for Python only
+
+        if self._chooses_search:
+            return None
+        for model in (apply_options_to_model(x, self.options).model for x in subject.written):
+            if liveness_property_names(model) or not isinstance(model.expect, NoFailure):
+                continue
+            try:
+                verdict = self._search(model, deadline, None, budgets.SHORT_TURN)
+            except (SpecError, Unsupported):
+                return None
+            if isinstance(raise_if_interrupted(verdict), Unknown):
+                poll_deadline()
+                return None
+            self._early.append((model, verdict))
+            has_run = any(x.counterexample.behaviour for x in violations_of(verdict))
+            if has_run and exit_code_of_verdict(verdict) is ExitCode.SAFETY:
+                if not violates_only_auxiliary(model, verdict):
+                    return verdict
+        return None
 
     def _judge_unreached_lines(
         self, found: FoundModel, verdict: Verdict, subject: Subject | None, deadline: Deadline
@@ -158,9 +189,8 @@ class ModelRun:
         is_refuted: bool,
     ) -> ModelResult:
         options, start_s, deadline = self.options, time.monotonic(), self._allot_time()
-        search, may_be_safe = self._search, False
-        if subject is not None and subject.is_node_code:
-            search = partial(self._search_node_code, is_refuted=is_refuted)
+        search = partial(self._search_written, subject=subject, is_refuted=is_refuted)
+        may_be_safe = False
         is_module = isinstance(found, DiscoveredTlaModel)
         try:
             if self.method == "check" and isinstance(found.model, GradedModel):
@@ -176,8 +206,11 @@ class ModelRun:
                 found = import_within_time(import_model_ignoring_deadlock, found, deadline.left_s)
             is_overridden = found.model.name != name
             known = self._find_verdict_of_same_instance(found) if is_overridden else None
+            early = next(((None, x) for model, x in self._early if model == found.model), None)
             with self._using_cluster(target, found.model):
-                if subject is not None and self._may_shrink(found, subject) and not is_refuted:
+                if early is not None:
+                    same_as, verdict = known or early
+                elif subject is not None and self._may_shrink(found, subject) and not is_refuted:
                     assert not isinstance(found, DiscoveredTlaModel)
                     model, verdict = self._search_chosen(found.model, deadline, report)
                     subject.has_smaller_model |= model is not found.model
@@ -216,12 +249,16 @@ class ModelRun:
         result.same_as, result.may_be_safe = same_as, may_be_safe
         return result
 
+    @property
+    def _chooses_search(self) -> bool:
+        x = self.options
+        return budgets.chooses_extent(x) or x.keep_going or (x.engine, x.search) != ("auto", "bfs")
+
     def _may_shrink(self, found: FoundModel | DiscoveredTlaModel, subject: Subject) -> bool:
         """An option that chooses the instance or the way of its search asks for just that."""
         x = self.options
         of_instance = x.sizes, x.constants, x.quorums, x.network, x.restarts is not None, not x.grow
-        of_search = x.checkpoint, x.disk, x.full, x.max_states, x.depth, x.cluster, x.keep_going
-        is_asked = any((*of_instance, *of_search, x.engine != "auto", x.search != "bfs"))
+        is_asked = any(of_instance) or self._chooses_search or found.model.expect is not None
         is_chosen = not isinstance(found, DiscoveredTlaModel) and found.is_chosen
         return is_chosen and subject.is_node_code and not is_asked
 
@@ -230,19 +267,65 @@ class ModelRun:
     ) -> tuple[Model, Verdict]:
         from .variant_checks.chosen_models import search_largest_fit  # noqa: PLC0415  # only for node code
 
-        return search_largest_fit(model, lambda x, work: self._search(x, deadline, report, work))
+        return search_largest_fit(model, lambda x, most: self._search(x, deadline, report, most))
 
-    def _search_node_code(
-        self, model: AnyModel, deadline: Deadline, report: Report | None, *, is_refuted: bool
+    def _search_written(
+        self,
+        model: AnyModel,
+        deadline: Deadline,
+        report: Report | None,
+        *,
+        subject: Subject | None,
+        is_refuted: bool,
     ) -> Verdict:
-        """If sampling has already found a violation, a long search is not waited for."""
-        from .variant_checks.long_searches import LongSearchNotice  # noqa: PLC0415  # only for node code
-
-        assert isinstance(model, Model)
+        """Search a model to its end, unless it accepts a budget or an earlier stage has failed."""
         options = self.options
+        if self.method != "check" or not isinstance(model, Model):
+            return self._search(model, deadline, report)
         is_lasting = options.checkpoint or options.disk or options.keep_going or options.full
-        if not is_refuted or is_lasting:
-            return self._search(model, deadline, report and LongSearchNotice(model, report))
+        if is_refuted and is_cluster(model.protocol) and not is_lasting:
+            return self._search_after_failure(model, deadline, report)
+        if budgets.chooses_extent(options):
+            return self._search(model, deadline, report)
+        if isinstance(model.expect, NoViolationFound):
+            return self._search_within_budget(model, deadline, report, subject)
+        if is_shipped_model(model) or not budgets.may_be_accepted(model):
+            return self._search(model, deadline, report)
+        if report is not None:
+            from .variant_checks.long_searches import LongSearchNotice  # noqa: PLC0415  # only for a user's model
+
+            known = subject.describe_stages() if subject else ()
+            report = LongSearchNotice(model, report, budgets.budget_of(model, options), known)
+        verdict = self._search(model, deadline, report)
+        is_stopped = isinstance(verdict, Unknown) and verdict.why in GIVEN_UP
+        is_begun = verdict.evidence.states > 0
+        return _add_notes(verdict, budgets.TO_ACCEPT) if is_stopped and is_begun else verdict
+
+    def _search_within_budget(
+        self, model: Model, deadline: Deadline, report: Report | None, subject: Subject | None
+    ) -> Verdict:
+        """Only the budget's own end counts as expected. A limit of time or memory does not."""
+        verdict = self._search(model, deadline, report, budgets.budget_of(model, self.options))
+        if not budgets.is_too_large(verdict):
+            return verdict
+        if not verdict.evidence.properties:
+            return verdict  # nothing could have been found
+        if subject is None or not subject.has_sampled:
+            walks = budgets.walks_of(model, self.options)
+            limits = Limits(seconds=deadline.left_s)
+            sampled = simulate(
+                model, walks, limits=limits, deadline=deadline, cache=self.options.cache
+            )
+            if not (isinstance(sampled, Unknown) and sampled.why is StopReason.SAMPLED):
+                return sampled
+            runs = f"{pluralise(walks.number, 'random walk')} of up to {walks.steps} steps"
+            verdict = _add_notes(verdict, [f"sampled: {runs} (seed {walks.seed})"])
+        return Unknown(verdict.evidence, StopReason.BUDGET)
+
+    def _search_after_failure(
+        self, model: Model, deadline: Deadline, report: Report | None
+    ) -> Verdict:
+        """A violation is known already, so a long search is not waited for."""
         verdict = self._search(model, deadline, limit := CpuLimit(AFTER_FAILURE_S, report))
         if not (limit.is_reached and isinstance(verdict, Unknown)):
             return verdict
@@ -261,7 +344,7 @@ class ModelRun:
         model: AnyModel,
         deadline: Deadline,
         report: Report | None,
-        work_limit: float | None = None,
+        budget: budgets.Budget | None = None,
     ) -> Verdict:
         options = options_of_search(model, self.options)
         if options.run is not None:
@@ -300,8 +383,8 @@ class ModelRun:
                 requested=requested,
             )
         limits = replace(search_limits_from_options(options), seconds=deadline.left_s)
-        if work_limit is not None:
-            limits = replace(limits, states=MOST_CHOSEN_STATES)
+        if budget is not None:
+            limits = replace(limits, states=budget.states)
         if self.method == "simulate":
             return simulate(
                 model,
@@ -316,8 +399,8 @@ class ModelRun:
             )
         return check(
             model,
-            reduces=work_limit is not None,
-            work_limit=work_limit,
+            reduces=budget is not None and options.engine == "auto",
+            work_limit=None if budget is None else budget.work,
             engine=Engine(options.engine),
             order=SearchOrder.BREADTH_FIRST if options.search == "bfs" else SearchOrder.DEPTH_FIRST,
             limits=limits,
@@ -344,6 +427,12 @@ class ModelRun:
                 evidence = replace(verdict.evidence, model=model.name, seconds=0.0)
                 return earlier.found, verdict.with_evidence(evidence)
         return None
+
+
+def _add_notes(verdict: Verdict, notes: Sequence[str]) -> Verdict:
+    evidence = verdict.evidence
+    remarks = replace(evidence.remarks, notes=(*evidence.remarks.notes, *notes))
+    return verdict.with_evidence(replace(evidence, remarks=remarks))
 
 
 def _add_warnings(verdict: Verdict, warnings: Sequence[UnusedCodeWarning]) -> Verdict:

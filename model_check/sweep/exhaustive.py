@@ -55,7 +55,7 @@ COVERAGE_S = 1.0
 
 def is_deliberately_failing_model(model: Model, first: Model) -> bool:
     """Whether a model is expected to fail, in a file whose first model is not."""
-    holding = expected.Holds | None
+    holding = expected.NoFailure
     return isinstance(first.expect, holding) and not isinstance(model.expect, holding)
 
 

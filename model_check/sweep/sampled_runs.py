@@ -6,7 +6,7 @@ from collections.abc import Generator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ...spec.lang.model import Holds as ExpectHolds
+from ...spec.lang.model import NoFailure
 from ...spec.lang.model import Violated as ExpectViolated
 from ..discovery.discover import FoundModel
 from ..rounds.campaign import Campaign, Shard, ShardResult
@@ -42,7 +42,7 @@ def choose_origins(models: Sequence[FoundModel]) -> list[FoundModel]:
         covered = {
             y for x, other in chosen if is_alike(growth, other) for y in safety_names(x.model)
         }
-        if isinstance(found.model.expect, ExpectHolds | None) and names - known - covered:
+        if isinstance(found.model.expect, NoFailure) and names - known - covered:
             rest = replace(found.model, properties=sorted(names - known)) if known else found.model
             chosen.append((replace(found, model=rest), growth))
     return [x for x, _ in chosen]

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from .fault_assumptions import fair_loss, faults_end, no_loss, random_timing
     from .lemmas import Citations, lemma
     from .loop_invariants import loop_invariant
-    from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
+    from .model import AssumptionFails, Deadlocks, Holds, Model, NoViolationFound, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
     from .proof import Proof
     from .property import (
@@ -55,6 +55,7 @@ __all__ = [
     "Map",
     "Model",
     "Network",
+    "NoViolationFound",
     "Proof",
     "Protocol",
     "QuorumOf",

@@ -36,7 +36,15 @@ from .source import (
 from .stored_types import nested_types
 from .values import Const, Map, QuorumOf, Sort, SubsetOf, Universe, fill
 
-__all__ = ["AssumptionFails", "Deadlocks", "Expectation", "Holds", "Model", "Violated"]
+__all__ = [
+    "AssumptionFails",
+    "Deadlocks",
+    "Expectation",
+    "Holds",
+    "Model",
+    "NoViolationFound",
+    "Violated",
+]
 
 
 @dataclass(frozen=True)
@@ -53,6 +61,16 @@ class Holds:
     states: int | None = None
     depth: int | None = None
     orbits: int | None = None
+
+
+@dataclass(frozen=True)
+class NoViolationFound:
+    """The expected result of a model that is too large to search completely.
+
+    ``check`` gives such a model a fixed budget of search and of sampling, and passes it if they
+    find no violation. That is evidence, and does not show that the properties hold. The budget
+    counts work and not time, and ``--effort`` multiplies it.
+    """
 
 
 @dataclass(frozen=True)
@@ -84,7 +102,14 @@ class AssumptionFails:
 
 
 K = TypeVar("K")
-Expectation = Holds | Violated | Deadlocks | AssumptionFails
+Expectation = Holds | NoViolationFound | Violated | Deadlocks | AssumptionFails
+NoFailure = Holds | NoViolationFound | None
+"""The expectations of a model whose protocol is meant to be correct."""
+
+
+def expectation_after_change(expect: Expectation | None) -> NoViolationFound | None:
+    """Return what a model still expects with another instance or protocol: only its budget."""
+    return expect if isinstance(expect, NoViolationFound) else None
 
 
 @dataclass(frozen=True, kw_only=True)

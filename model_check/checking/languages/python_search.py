@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import InternalError, Unsupported, UsageError
 from ....spec.lang.model import Holds as ExpectHolds
-from ....spec.lang.model import Model
+from ....spec.lang.model import Model, NoFailure
 from ....spec.lang.model import Violated as ExpectViolated
 from ....spec.lang.values import Universe
 from ...answers.instance_bounds import liveness_property_names
@@ -122,7 +122,7 @@ def _interpret_until_native_takes_over(
         partial(_restart_natively, loaded, symmetry),
         loaded.context,
         expected_states=expected,
-        to_the_end=expect is None or isinstance(expect, ExpectHolds),
+        to_the_end=isinstance(expect, NoFailure),
         orbit=None if symmetry is None else symmetry.orbit,
     )
     if outcome.taken_over:

@@ -12,7 +12,7 @@ from typing import Any
 from ....spec.lang.callees import names_in, reachable_functions
 from ....spec.lang.contract import Contract
 from ....spec.lang.errors import SpecError
-from ....spec.lang.model import Holds, Model
+from ....spec.lang.model import Model, NoFailure
 from ....spec.lang.node import Node
 from ....spec.lang.nodes.description import is_layer, is_node_class, roles_of
 from ....spec.lang.nodes.life_cycle import is_users
@@ -61,7 +61,7 @@ def list_properties_of_bases(protocols: Sequence[type[Any]]) -> Items:
         for base in (x for x in role.__bases__ if x in extended and is_users(x)):
             listed = getattr(sys.modules.get(base.__module__), "MODELS", ())
             models = (x for x in listed if isinstance(x, Model) and base in roles_of(x.protocol))
-            for cluster in (x.protocol for x in models if isinstance(x.expect, Holds | None)):
+            for cluster in (x.protocol for x in models if isinstance(x.expect, NoFailure)):
                 for owner, name, method in list_properties(cluster.__mro__):
                     is_claim = method.__kind__ in SAFETY and not hasattr(method, "__lemma__")
                     if is_claim and is_users(owner) and getattr(cluster, name) is method:

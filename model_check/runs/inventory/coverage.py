@@ -13,7 +13,7 @@ from typing import Any
 from ....spec.lang.callees import is_user_function, named_objects, names_in
 from ....spec.lang.contract.binding import bind_contract, find_declaration, is_agreement_misnamed
 from ....spec.lang.lemmas import lemmas_of
-from ....spec.lang.model import Holds, Model
+from ....spec.lang.model import Model, NoFailure
 from ....spec.lang.node import Node, node_types
 from ....spec.lang.nodes.description import description_of, is_layer, is_node_class, roles_of
 from ....spec.lang.nodes.life_cycle import is_users
@@ -136,7 +136,7 @@ def _cover_file(selection: Selection, *, is_proof: bool) -> Keys:
     classes = [x for x in names.values() if isinstance(x, type)]
     models, proofs = (_read_list(names, *x) for x in (("MODELS", Model), ("PROOFS", Proof)))
     # These are for another command, or are meant to fail.
-    holding = {x.protocol for x in models if isinstance(x.expect, Holds | None)}
+    holding = {x.protocol for x in models if isinstance(x.expect, NoFailure)}
     excused = [*selection.reported, *(x.protocol for x in models if x.protocol not in holding)]
     protocols = [x for x in classes if issubclass(x, Protocol)]
     excused += [x for x in protocols if companions_of(x).only_if_named]

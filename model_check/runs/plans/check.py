@@ -2,6 +2,7 @@
 
 The stages with a small budget come before the written models, whose search may never end. If one
 of them fails, the written models still get a few seconds, since their counterexamples are shortest.
+The written models also get a short turn in the midst of the sampling, in case they fail at once.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ MODELS_ONLY = (Stage(WRITTEN, in_file("written_models"), grace_s=None, always=Tr
 
 CHECK = (
     Stage(SAMPLING, in_file("sampling"), _take_half, is_early=True),
+    Stage("short turn", in_file("sampling", "report_short_turn"), grace_s=None),
     Stage("other processes", in_file("ahead", "start"), is_optional=True),
     Stage(RECOVERY, in_file("recovery"), _take_half, is_early=True),
     Stage(CONTRACT, in_file("contract", "run_early"), _take_half, is_early=True),

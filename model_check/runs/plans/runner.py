@@ -42,6 +42,8 @@ class Runner:
         on_end: Callable[[Record], object] = lambda _: None,
     ) -> None:
         self.records: list[Record] = []
+        self._covered_early: dict[str, list[str]] = {}
+        """What the first row of a stage had checked when it was cut short."""
         self._waiting, self._subject, self._deadline = deque(plan), subject, deadline
         self._ends_at_proof, self._on_start, self._on_end = ends_at_proof, on_start, on_end
 
@@ -110,8 +112,10 @@ class Runner:
             turn.refute(outcome)
         is_late = isinstance(outcome, CutShort) and not outcome.is_interrupt
         if stage.is_early and turn.refuted is None and (is_late or _is_users_error(outcome)):
+            self._covered_early[stage.name] = turn.covered
             return []  # the stages between the two rows report such an error better
         if is_late:
+            turn.covered = turn.covered or self._covered_early.get(stage.name, [])
             note_search_cut_short()
             outcome = NotApplicable(CutShort().reason) if stage.is_optional else outcome
         found = tuple(turn.covered), tuple(turn.warnings), time.monotonic() - start_s

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from ....spec.lang.classes import dataclass
 from ...answers.verdict import ExitCode
 from ...explore.system import UnusedCodeWarning
+from ...support.stage_status import report_interim_answer
 from ...support.supervision import tell_supervisor
 from ...support.time_limit import GRACE_S, Deadline
 
@@ -135,6 +136,8 @@ class Turn:
         """Record a fault as soon as it is found. Only a better report of it can replace it."""
         if outcome.summary and self.refuted is None:
             tell_supervisor(failures=[(outcome.code, outcome.summary)])
+            found = outcome.summary.partition("\n")[0]
+            report_interim_answer(f"found: {found}; the report follows")
         self.refuted = outcome
         return outcome
 

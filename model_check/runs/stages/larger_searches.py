@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ...answers.verdict import has_spent_budget
 from ..plans.check import LARGER, refuted_by
 from ..plans.stage import NotApplicable, Outcome, Passed, Turn
 from ..variant_checks.subject import Subject
@@ -25,6 +26,8 @@ def run(subject: Subject, turn: Turn) -> Outcome:
         failure = instances.search_for_change()
     if failure is not None:
         return refuted_by(failure)
+    if is_grown and not turn.covered and any(map(has_spent_budget, subject.verdicts)):
+        return NotApplicable("an instance was too large")
     if reason or not turn.covered:
         return NotApplicable(reason or "the protocol inherits no larger instance")
     return Passed()

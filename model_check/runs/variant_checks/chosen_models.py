@@ -14,11 +14,11 @@ from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.values import SubsetOf
-from ...answers.verdict import Unknown, Verdict
+from ...answers.verdict import Verdict
 from ...discovery.discover import FoundModel
-from ...explore.search import StopReason
 from ...explore.system import UnusedCodeWarning
 from ...rounds.instances import Growth, is_admissible, overrides_between, safety_names
+from ..budgets import Budget, is_too_large
 from ..options import Options
 from .long_searches import LEAST, advise_on_growing_field
 
@@ -26,6 +26,8 @@ __all__ = ["complete_model", "search_largest_fit"]
 
 FIRST_WORK, FURTHER_WORK = 8_000_000, 3_000_000
 """In units of about a microsecond. The first is four times what the models of the bases take."""
+MOST_STATES = 500_000
+"""The budget of a search that is not reduced."""
 MOST_SMALLER = 4
 NODES, NODES_OF_ROLES = (3, 4, 2, 5, 6, 7, 1), (2, 3, 4, 5, 1)
 """The first count that the assumptions allow is taken: with one role, and with several."""
@@ -54,25 +56,22 @@ def complete_model(found: FoundModel, options: Options) -> FoundModel:
 
 
 def search_largest_fit(
-    model: Model, search: Callable[[Model, float], Verdict]
+    model: Model, search: Callable[[Model, Budget], Verdict]
 ) -> tuple[Model, Verdict]:
     """Search a model within a budget, or else the largest smaller one that fits it."""
-    first = search(model, FIRST_WORK)
-    if not _is_too_large(first):
+    first = search(model, Budget(FIRST_WORK, MOST_STATES))
+    if not is_too_large(first):
         return model, first
     for smaller in islice(_list_smaller(model), MOST_SMALLER):
-        if not _is_too_large(verdict := search(smaller, FURTHER_WORK)):
+        if not is_too_large(verdict := search(smaller, Budget(FURTHER_WORK, MOST_STATES))):
             message = f"the search of `{model.name}` was too long, so a smaller one took its place"
             advice = "to search an instance to its end, write it in a list MODELS"
             return smaller, _warn(verdict, message, advice)
     advice = advise_on_growing_field(model.protocol) or (
-        "bound what grows by a @constraint, or write an instance in a list MODELS"
+        "bound what grows by a @constraint, or write an instance in a list MODELS, "
+        "with `expect=NoViolationFound()` if it is too large to finish"
     )
     return model, _warn(first, "no instance that `check` chose fits its budget of work", advice)
-
-
-def _is_too_large(verdict: Verdict) -> bool:
-    return isinstance(verdict, Unknown) and verdict.why is StopReason.STATES
 
 
 def _warn(verdict: Verdict, message: str, advice: str) -> Verdict:

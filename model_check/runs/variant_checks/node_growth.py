@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
@@ -69,8 +69,7 @@ SHARD_BYTES = 256 << 20
 
 class NodeGrowth:
     """The two stages that look beyond the written models of node code. The arguments are the
-    attributes of a ``Subject``. The one that ``is_main`` gives the first answer, and follows up
-    near misses.
+    attributes of a ``Subject``. The one that ``is_main`` follows up near misses.
 
     **Errors** SpecError for a mistake in the code.
     """
@@ -101,8 +100,6 @@ class NodeGrowth:
             keeps_nodes=keeps_nodes,
             watches=is_main,
         )
-        if is_main:
-            self.campaign.on_first_answer = self._give_first_answer
         self._complete = [x.model for x in self._models if isinstance(x.model.expect, Holds | None)]
         self._seconds = 0.0
 
@@ -133,9 +130,12 @@ class NodeGrowth:
         return partial(spread_over_processes, jobs)
 
     # ----------------------------------------------------------------------------------- sampling
-    def sample(self, turn: Turn) -> Outcome:
-        """Sample until a run fails or the work is done. A further call continues after a stop."""
+    def sample(self, turn: Turn, stops_early: Callable[[], bool] | None = None) -> Outcome:
+        """Sample until a run fails or the work is done. A further call continues after a stop.
+        ``stops_early`` is asked once, when the first samples have found nothing."""
         start_s, campaign = time.monotonic(), self.campaign
+        if stops_early is not None:
+            campaign.on_first_answer = partial(self._give_first_answer, stops_early)
         if not self._origins:
             return NotApplicable("no model has a safety property that is expected to hold")
         try:
@@ -156,12 +156,15 @@ class NodeGrowth:
             return CannotRun(refusal, "--no-grow checks only the models of the file")
         return NotApplicable(refusal or "no larger instance is allowed")
 
-    def _give_first_answer(self) -> None:
+    def _give_first_answer(self, stops_early: Callable[[], bool]) -> bool:
+        if stops_early():
+            return True
         if (sampling := self.campaign.sampling).runs:
             runs = f"{pluralise(sampling.runs, 'sampled run')} on {sampling.describe_nodes()}"
             report_interim_answer(f"so far: no bug was found in {runs}; the check goes on")
         if self._jobs > 1 and self.is_compiled:
             self._translate_for_later_stages()
+        return False
 
     def _translate_for_later_stages(self) -> None:
         """While other processes sample, this one is idle. Later ones inherit what it does now."""
@@ -270,7 +273,7 @@ class NodeGrowth:
                     turn.refute(refuted_by(failure))
                 return failure
         finally:
-            if turn.refuted is None:
+            if turn.refuted is None and self._complete:
                 turn.covered += [
                     f"searched completely: {self._describe_complete()}",
                     *coverage.describe(),

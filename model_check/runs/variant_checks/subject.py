@@ -13,12 +13,13 @@ from typing import TYPE_CHECKING
 from ....spec.lang.contract import Contract
 from ....spec.lang.contract.binding import contract_of
 from ....spec.lang.errors import BallotproofError, UsageError
-from ....spec.lang.model import Deadlocks, Holds, Model, Violated
+from ....spec.lang.model import Deadlocks, Model, NoFailure, Violated
 from ....spec.lang.nodes.description import is_cluster
 from ...answers.instance_bounds import liveness_property_names
 from ...answers.verdict import Verdict
 from ...discovery.discover import SPEC, FoundModel, own_or_inherited_models
 from ...support.resources import count_processors
+from ...support.time_limit import Deadline
 from ...support.worker_pool import can_fork, is_one_of_several_jobs
 from ...sweep.grid import safety_property_names
 from ..options import Options
@@ -64,6 +65,11 @@ class Subject(WrittenModels):
     **Errors** UsageError if an option does not fit a model.
     """
 
+    give_short_turn: Callable[[Deadline], Verdict | None]
+    """Searches the written models briefly, and returns the first violation."""
+    describe_stages: Callable[[], Sequence[str]]
+    """Returns the lines of the stages that have ended."""
+
     NOT_CHEAP = "it comes after the written models, unless the handlers are compiled"
 
     def __init__(
@@ -81,6 +87,8 @@ class Subject(WrittenModels):
         self.keeps_nodes = is_alone and self.is_node_code and self.is_left_to_first
         self.has_smaller_model = False
         """Whether a smaller instance has taken the place of one that ``check`` chose."""
+        self.early_violation: Verdict | None = None
+        """What a written model has shown in its short turn."""
         self.ahead: dict[str, Callable[[Turn], Outcome | None]] = {}
         self.workers = ExitStack()
         """Closing it ends the stages that run ``ahead``; see :mod:`..stages.ahead`."""
@@ -101,6 +109,10 @@ class Subject(WrittenModels):
         return NodeGrowth(
             self.models, self.listed, self.options, self.jobs, self.keeps_nodes, is_main=True
         )
+
+    @property
+    def has_sampled(self) -> bool:
+        return "growth" in vars(self) and self.growth.has_sampled
 
     @property
     def is_compiled(self) -> bool:
@@ -174,7 +186,7 @@ class Subject(WrittenModels):
             is_known |= of_progress and isinstance(expect, Deadlocks)
             return is_known and setting_of(control) == setting_of(model)
 
-        holding = (x for x in self.models if isinstance(x.model.expect, Holds | None))
+        holding = (x for x in self.models if isinstance(x.model.expect, NoFailure))
         return [x for x in holding if not any(excuses(y.model, x.model) for y in self.models)]
 
     @property

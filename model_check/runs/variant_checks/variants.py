@@ -14,7 +14,7 @@ from dataclasses import replace
 
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
 from ....spec.lang.model import Holds as ExpectHolds
-from ....spec.lang.model import Model
+from ....spec.lang.model import Model, NoViolationFound
 from ....spec.lang.protocol import Protocol
 from ...answers.expectation import outcome_of
 from ...answers.phrases import pluralise
@@ -47,6 +47,9 @@ COMPARISON_S = 10.0
 GROWTH_S = 6.0
 """An instance in which the change alters a step is looked for during this much CPU time."""
 
+WITHOUT_COUNTS = None, ExpectHolds(), NoViolationFound()
+"""The expectations of a variant that is meant to be correct."""
+
 
 class LargerInstances:
     """Searches instances beyond the models of one variant. Each search returns its failure."""
@@ -73,7 +76,7 @@ class LargerInstances:
         bases = {cls: x for cls in classes if (x := changed_base_of(cls)) is not None}
 
         def should_hold(model: Model) -> bool:
-            return model.protocol in bases and model.expect in (None, ExpectHolds())
+            return model.protocol in bases and model.expect in WITHOUT_COUNTS
 
         is_translated = all(x.evidence.remarks.is_translated for x in verdicts)
         if not (is_translated and any(map(should_hold, models))):  # translations are compared
@@ -156,7 +159,7 @@ def instances_of_other_classes(models: Sequence[FoundModel]) -> list[EnlargedIns
     """Return the inherited instances that a sweep of the first model's class cannot reach, because
     they need another class with the same change, as those of ``raft.deployed`` do."""
     protocol = models[0].model.protocol
-    models = [f for f in models if f.model.expect in (None, ExpectHolds())]
+    models = [f for f in models if f.model.expect in WITHOUT_COUNTS]
     own = [f for f in models if f.model.protocol is protocol]
     others = [f for f in models if f not in own and is_same_variant(f.model.protocol, protocol)]
     if not (own and others and _has_models_of_base([f.model for f in models])):

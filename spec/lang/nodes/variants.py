@@ -16,7 +16,7 @@ from ..cluster import cluster_of
 from ..contract.binding import find_declaration
 from ..diagnostics import Diagnostic
 from ..lemmas import lemmas_of
-from ..model import Holds, Model
+from ..model import Model, NoFailure
 from ..node import Node
 from ..proof import Proof
 from ..source import annotated_names, class_span, place_class_at
@@ -104,7 +104,7 @@ def _list_further_clusters(base: type[Any]) -> list[type[Any]]:
     own = [x for x in own if x not in aids or any(y.protocol is x for y in models)]
     for cluster in (x for x in own if x is not _find_own_cluster(base)):
         if expected := [x.expect for x in models if x.protocol is cluster]:
-            is_meant = any(isinstance(x, Holds | None) for x in expected)
+            is_meant = any(isinstance(x, NoFailure) for x in expected)
         else:
             is_meant = not any(cluster in x.__mro__[1:] for x in own)
         if is_meant:

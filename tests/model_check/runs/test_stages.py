@@ -3,7 +3,6 @@
 import json
 import re
 import shutil
-from dataclasses import replace
 from itertools import combinations
 from pathlib import Path
 
@@ -15,11 +14,10 @@ from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign
 from ballotproof.model_check.runs import models
 from ballotproof.model_check.runs.plans.check import STAGES
-from ballotproof.model_check.runs.variant_checks import long_searches
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.model_check.runs.variant_checks.sampled_coverage import BranchCoverage
 from ballotproof.model_check.support.stage_status import showing_stages
-from ballotproof.spec.nodes import abd, raft
+from ballotproof.spec.nodes import raft
 
 from .test_node_growth import ENDLESS, SAFE, TEXT
 
@@ -224,25 +222,3 @@ def test_sampling_reports_its_share():
     with showing_stages(shown.append):
         Campaign([raft.MODELS[1]], is_translated=True).run(0.01)
     assert (shown[0], shown[-1]) == ("sampling, 0% done", "sampling, 100% done")
-
-
-def test_a_long_search_names_the_bound_to_lower():
-    reports = []
-    notice = long_searches.LongSearchNotice(raft.MODELS[1], reports.append)
-    for seconds in (1, 11, 12):
-        notice(long_searches.SearchProgress(seconds=seconds))
-    assert [x.notice.partition("; ")[2] for x in reports] == [
-        "", "lower max_term in the model, for example to 1", "",
-    ]  # fmt: skip
-
-
-def test_the_advice_leaves_two_calls():
-    reports, model = (
-        [],
-        replace(abd.MODELS[0], constants={**abd.MODELS[0].constants, "max_calls": 2}),
-    )
-    long_searches.LongSearchNotice(model, reports.append)(long_searches.SearchProgress(seconds=11))
-    assert ("unlikely to end" in reports[0].notice, "max_calls" in reports[0].notice) == (
-        True,
-        False,
-    )
