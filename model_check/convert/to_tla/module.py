@@ -27,7 +27,7 @@ from ...tla import syntax as s
 from ...tla.syntax.parse import parse_definitions, parse_expression
 from .actions import STEP, ActionWriter
 from .expressions import HELPERS, NOTHING, ExpressionWriter, Scope
-from .names import NameTable, camel_case
+from .names import NameTable, camel_case, require_ascii_names
 from .pretty_printer import format_definition, format_multiline, hanging_indent
 from .simplify import simplify
 
@@ -110,6 +110,10 @@ class _Exporter:
         declared = [*self.names.sorts.values(), *self.names.constants.values()]
         declared += [*self.elements, *([NOTHING] if self.text_contains_word(NOTHING, rest) else [])]
         variables = [f.name for f in self.spec.fields]
+        configuration = self.write_configuration(declared)
+        require_ascii_names(
+            "\n".join((self.name, *declared, *variables, *constants, *configuration))
+        )
         head = f" MODULE {self.name} "
         dashes = "-" * max(4, (WIDTH - len(head)) // 2)
         lines = [
@@ -132,7 +136,7 @@ class _Exporter:
         return ExportedModule(
             self.name,
             "\n".join(line.rstrip() for line in lines) + "\n",
-            "\n".join(self.write_configuration(declared)) + "\n",
+            "\n".join(configuration) + "\n",
             self.model.deadlock,
             tuple(self.left),
             self.abstract,
@@ -157,7 +161,7 @@ class _Exporter:
 
     def parse_simplify_and_format(self, lines: list[str], *, spread: bool = True) -> list[str]:
         """Parse a generated definition, simplify it and format it."""
-        (made,) = parse_definitions("\n".join(lines), self.name)
+        (made,) = parse_definitions(require_ascii_names("\n".join(lines)), self.name)
         assert not isinstance(made.body, s.Instance)
         return format_definition(replace(made, body=simplify(made.body)), spread=spread)
 
@@ -317,7 +321,7 @@ class _Exporter:
             if heads:
                 text = f"\\A {', '.join(heads)} : {text}"
             if p.kind is KINDS.ASSUMPTION and self.model.assume:
-                (made,) = parse_definitions(f"It == {text}", self.name)
+                (made,) = parse_definitions(f"It == {require_ascii_names(text)}", self.name)
                 assert not isinstance(made.body, s.Instance)
                 yield from hanging_indent("ASSUME ", format_multiline(simplify(made.body)))
             else:
@@ -351,7 +355,9 @@ class _Exporter:
         made = camel_case(r.name)
         yield from format_comment(r.doc)
         lines = [
-            hanging_indent(f"{to} <- ", format_multiline(simplify(parse_expression(text))))
+            hanging_indent(
+                f"{to} <- ", format_multiline(simplify(parse_expression(require_ascii_names(text))))
+            )
             for to, text in given
             if to != text
         ]

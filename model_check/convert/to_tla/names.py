@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 
+from ....spec.lang.errors import Unsupported
 from ...ir import nodes as n
 from ...tla.syntax.spellings import RESERVED_WORDS
 
-__all__ = ["NameTable", "camel_case"]
+__all__ = ["NameTable", "camel_case", "require_ascii_names"]
 
 WORDS = """
 SF_ WF_ TRUE FALSE BOOLEAN STRING Nat Int Seq Len Head Tail Append SubSeq SelectSeq Cardinality
@@ -25,6 +26,17 @@ def camel_case(name: str) -> str:
     ``ChosenAfter``."""
     name = re.sub(r"\W", "_", name.replace("'", "_after"))
     return "".join(part[:1].upper() + part[1:] for part in name.split("_") if part)
+
+
+def require_ascii_names(text: str) -> str:
+    """Return generated text. **Errors** Unsupported for a name that TLA+ cannot spell."""
+    words = re.findall(r"\w+", re.sub(r'"(?:\\.|[^"\\])*"|\\\*.*', "", text))
+    if name := next((x for x in words if not x.isascii()), None):
+        raise Unsupported(
+            f"a name in TLA+ may have only ASCII letters, digits and `_`, and the module would "
+            f"have `{name}`; rename that in the Python file"
+        )
+    return text
 
 
 class NameTable:

@@ -1,5 +1,6 @@
 """Specifications as TLA+ modules: a person can read them, and they have the same states."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from ballotproof.model_check.convert.to_tla.pretty_printer import format_definit
 from ballotproof.model_check.convert.to_tla.simplify import simplify
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.tla.syntax.parse import parse_definitions, parse_expression
+from ballotproof.spec.lang.errors import Unsupported
 from ballotproof.spec.lang.model import Holds
 
 from ....agree.two_engines import loaded
@@ -150,3 +152,42 @@ def test_loops_in_order_and_fairness_for_messages_with_numbers(tmp_path: Path) -
     if found():
         said = run(put(made, tmp_path), deadlock=False, quick=True)
         assert (said.complete, said.states) == (True, states), said.output
+
+
+NAMED = '''
+from ballotproof import *
+
+
+class Site(Sort, prefix="s"): ...
+
+
+class Lamps(Protocol):
+    """Лампы."""
+
+    lit: Set[Site]
+
+    def init(self) -> None:
+        self.lit = Set()
+
+    @action
+    def light(self, site: Site) -> None:
+        self.lit.add(site)
+
+    @invariant
+    def known(self) -> bool:
+        return all(each in Site for each in self.lit)
+
+
+MODELS = [Model(name="two", protocol=Lamps, sizes={Site: 2})]
+'''
+
+
+@pytest.mark.parametrize("name", ["Site", "Lamps", "lit", "light", "site", "known", "each", "s"])
+def test_a_name_that_is_not_ascii_is_refused_as_such(name: str) -> None:
+    with loaded(NAMED) as (model,):
+        assert "Лампы" in export(model).module
+    with (
+        loaded(re.sub(rf"\b{name}\b", "Имя", NAMED)) as (model,),
+        pytest.raises(Unsupported, match=r"(?i)only ASCII.*`имя"),
+    ):
+        export(model)
