@@ -16,6 +16,7 @@ from typing import Any
 from ...spec.lang.callees import is_user_function
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
+from ...spec.lang.long_loops import LoopWatch
 from ...spec.lang.nodes.description import description_of, is_layer, roles_of
 from ...spec.lang.nodes.life_cycle import is_user_module, nested_hints
 from ...spec.lang.nodes.objects import find_path
@@ -26,7 +27,7 @@ from .effects import Call, Effects, Fields, Surroundings
 from .iteration_orders import ORDERS
 from .object_graphs import ObjectGraphs
 from .probes import ALWAYS_TRUE, LAZY, PROBES, Probes
-from .recompilation import GUARD, recompile, replacing_code
+from .recompilation import GUARD, ITERATIONS, recompile, replacing_code
 from .sandbox import (
     ASYNCIO_ADVICE,
     Sandbox,
@@ -72,7 +73,7 @@ class PythonChecks(DeterminismChecks):
         self._own_files = own_files(cluster)
         files = {x.__code__.co_filename for x in self.shared.functions}
         self.wraps_library = not files <= self._own_files
-        self._calls = 0
+        self._calls, self._loops = 0, LoopWatch()
         self._is_applied = False
 
     def _read_samples(self, cluster: type[Any]) -> tuple[float, ...] | None:
@@ -95,6 +96,7 @@ class PythonChecks(DeterminismChecks):
             yield
             return
         support = {ORDERS: self.orders, PROBES: self.probes, GUARD: guard_callee}
+        support[ITERATIONS] = self._loops.count_iterations
         with (
             replacing_code(self.shared.functions, self._rewrite, support),
             installing_guards(),

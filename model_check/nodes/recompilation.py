@@ -12,12 +12,13 @@ from types import CodeType, FunctionType
 from ...spec.lang.bytecode import compiled_functions, find_replacement
 from ...spec.lang.errors import SpecError
 from ...spec.lang.source import module_text
+from ...spec.lang.syntax_trees import locate, template
 from .iteration_orders import AskForOrder
 from .probes import AddProbes
 
-__all__ = ["GUARD", "recompile", "replacing_code"]
+__all__ = ["GUARD", "ITERATIONS", "recompile", "replacing_code"]
 
-GUARD = "__guard_callee__"
+GUARD, ITERATIONS = "__guard_callee__", "__watched_iterations__"
 
 
 @contextmanager
@@ -58,7 +59,23 @@ def _compile_file(
     tree = ast.parse(text)
     if has_probes:
         ast.fix_missing_locations(AddProbes(file).visit(tree))
-    return compiled_functions(_GuardCallees().visit(tree), file, flags)
+    return compiled_functions(_WatchLoops(file).visit(_GuardCallees().visit(tree)), file, flags)
+
+
+class _WatchLoops(ast.NodeTransformer):
+    """Makes the test of each ``while`` take an item from ``ITERATIONS``."""
+
+    def __init__(self, file: str) -> None:
+        self._file = file
+
+    def visit_While(self, node: ast.While) -> ast.AST | list[ast.stmt]:
+        self.generic_visit(node)
+        if any(isinstance(x, ast.Yield | ast.YieldFrom | ast.Await) for x in ast.walk(node)):
+            return node  # its caller decides when it ends
+        name, at = f"__iterations_{node.lineno}__", node.test
+        rounds = template(f"{ITERATIONS}({(self._file, node.lineno)!r})", at)
+        node.test = template(f"{name}.__next__() or test", at, test=node.test)
+        return [locate(ast.Assign([ast.Name(name, ast.Store())], rounds), at), node]
 
 
 class _GuardCallees(AskForOrder):

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
+from ...spec.lang.long_loops import is_loop_limit
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_model_method
 from ..nodes.loading import tabulate
@@ -130,6 +131,10 @@ class Simulator:
                 found.setdefault(label.action, []).append(self._events[label])
         return found
 
+    def _is_limit(self, error: SpecError) -> bool:
+        """Plain Python has no limit on the rounds of a loop, so there the loop is at fault."""
+        return error.code in LIMITS and (self.reading.is_translated or not is_loop_limit(error))
+
     def label_of(self, event: int) -> Label:
         return self.labels[~event] if event < 0 else Label("receive", event)
 
@@ -145,7 +150,7 @@ class Simulator:
         for target, batch in edges:
             if batch or target != local:
                 error = graph.error_of(target) if graph.errors else None
-                if error is not None and error.code in LIMITS and not error.is_stricter:
+                if error is not None and self._is_limit(error) and not error.is_stricter:
                     self.limit = self.limit or error
                     continue
                 before, after = graph.states[local], graph.states[target]
@@ -217,7 +222,7 @@ class Simulator:
         return None
 
     def _judge_error(self, error: SpecError) -> str | None:
-        if error.code not in LIMITS:
+        if not self._is_limit(error):
             return ERROR
         self.limit = self.limit or error
         return None

@@ -1,23 +1,26 @@
 """Tell a long ``while`` from an endless one.
 
 Translated code reports both as BP521. Plain Python can run the first, and would hang in the second.
-So the call is repeated with a far higher limit.
+So the call is repeated with a far higher limit. Code that is not translated has no limit on its
+rounds, and :class:`LoopWatch` stops a loop that takes too long.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from contextvars import ContextVar
+from itertools import count
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
 
-__all__ = ["further_iterations", "is_loop_limit", "loops_end"]
+__all__ = ["LoopWatch", "further_iterations", "is_loop_limit", "loops_end"]
 
 LONGEST_LOOP = 1_000_000
 PATIENCE_S = 2.0
 """Processor time, for a loop whose rounds get ever slower because it builds a value."""
+PATIENCE_OF_PYTHON_S, ROUNDS_OF_SUSPECT = 5.0, 10_000
 
 _deadline_s = ContextVar[float | None]("deadline_s", default=None)
 
@@ -33,6 +36,26 @@ def further_iterations(done: int) -> Iterator[int]:
             if (i < 256 or i % 64 == 0) and time.process_time() > deadline_s:
                 return
             yield i
+
+
+class LoopWatch:
+    """Ends the ``while`` loops of plain Python that seem endless. A search may enter such a loop in
+    many states, so it waits long only for the first."""
+
+    def __init__(self) -> None:
+        self._suspects: set[Hashable] = set()
+
+    def count_iterations(self, place: Hashable) -> Iterator[None]:
+        """Yield once for each iteration that a loop may begin. **Errors** BP521 after those."""
+        yield from (None,) * 8  # most loops end before the clock is read
+        is_suspect = place in self._suspects
+        deadline_s = time.process_time() + (PATIENCE_S / 10 if is_suspect else PATIENCE_OF_PYTHON_S)
+        for i in count(8):
+            is_late = (i < 256 or i % 64 == 0) and time.process_time() > deadline_s
+            if is_late or (is_suspect and i == ROUNDS_OF_SUSPECT):
+                self._suspects.add(place)
+                raise Diagnostic.ENDLESS_LOOP.error(limit=min(i, ROUNDS_OF_SUSPECT))
+            yield None
 
 
 def loops_end(call: Callable[[], object]) -> bool:

@@ -1,5 +1,6 @@
 """Where translated node code could differ from Python, the verdict is Python's."""
 
+import re
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,6 +12,7 @@ from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.rounds.campaign import Campaign, Shard, is_translated
 from ballotproof.spec.lang import Holds as ExpectHolds
+from ballotproof.spec.lang import long_loops
 from ballotproof.spec.lang.errors import IntTooLarge, SpecError
 
 from ...agree.two_engines import loaded
@@ -76,6 +78,20 @@ def test_an_endless_loop_stays_an_error():
         pytest.raises(SpecError, match="BP521"),
     ):
         check(model)
+
+
+@pytest.mark.parametrize(
+    ("body", "options"), [("pass", []), ("self.count_ticks(100)", ["--no-grow"])]
+)
+def test_an_endless_loop_behind_a_long_one_is_an_error(body, options, monkeypatch, tmp_path):
+    monkeypatch.setattr(long_loops, "PATIENCE_OF_PYTHON_S", 0.5)
+    first = "self.output(self.count_ticks(1000))"
+    text = (DATA / "long_loop.py").read_text("utf-8")
+    text = text.replace(first, f"{first}\n        while message: {body}")
+    (tmp_path / "endless.py").write_text(text, "utf-8")
+    code, said = run_here(["check", "endless.py", "--jobs=1", *options], tmp_path)
+    assert code == 65, said
+    assert re.search(r"error\[BP521\].*\n +while message", said), said
 
 
 @pytest.mark.parametrize("field", ["", "marks: list[int] = field(default_factory=list)"])
