@@ -139,6 +139,12 @@ if TYPE_CHECKING:
     "[default: cache]",
 )
 @click.option(
+    "--lock/--no-lock",
+    default=None,
+    help="Not with --bounded: save the record of a finished proof of FILE.py as FILE.lock, so that "
+    "it replays without a search; or ignore such files. [default: replay them]",
+)
+@click.option(
     "--minimise",
     is_flag=True,
     help="Not with --bounded: find the redundant lemmas, and say why the others are needed.",
@@ -202,6 +208,7 @@ def prove(**given: Any) -> int:
       ballotproof prove mine.py --write mine_proof.py
       ballotproof prove paxos.single_decree
       ballotproof prove paxos.single_decree --solver both --details
+      ballotproof prove mine_lemmas.py --lock
       ballotproof prove mine.py::MyProof --cell accept
       ballotproof prove --bounded mine.py --cell accept/agreement
       ballotproof prove voting --smtlib queries
@@ -272,6 +279,7 @@ EVERY_SIZE = {
     "certify": "--certify is for proofs for every size; leave out --bounded",
     "cache": "results on finite instances are not cached; leave out --cache and --no-cache, "
     "or --bounded",
+    "lock": "--lock and --no-lock are for proofs for every size; leave out --bounded",
     "minimise": "--minimise is for proofs for every size; leave out --bounded",
     "graph": "--graph is for proofs for every size; leave out --bounded",
 }

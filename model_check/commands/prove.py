@@ -29,6 +29,7 @@ from ..runs.proving.lemma_inference import (
     validate_inference_options,
     write_inferred_proof,
 )
+from ..runs.proving.lock_files import describe_stale_lock, save_lock, validate_lock_option
 from ..runs.proving.proof_details import summarise_needed_lemmas
 from ..runs.proving.proof_failures import format_open_obligations, suggest_next_step
 from ..runs.proving.proof_report import format_headline, format_proof_report
@@ -85,6 +86,7 @@ def run_prove(options: Options) -> int:
     if options.certify is not None:
         found = prepend_inherited_proofs(found)
     validate_inference_options(starts, options, found)
+    validate_lock_option(options, infers=any(map(starts.starting_proof_for, found)))
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
@@ -108,6 +110,10 @@ def run_prove(options: Options) -> int:
         notes = []
         if options.write is not None and answer.inference and not answer.result.witnesses.broken:
             notes.append(f"  {write_inferred_proof(answer.inference, Path(options.write), start)}")
+        if options.lock:
+            notes.append(f"  {save_lock(one.proof, answer.result)}")
+        elif options.lock is None and start is None and not options.quiet:
+            notes += (f"  {x}" for x in describe_stale_lock(one.proof, answer.result))
         if options.json:
             answers.append(
                 answer_to_json(answer, certifier.answers[one.identity] if certifier else None)

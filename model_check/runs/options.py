@@ -86,6 +86,7 @@ class Options(SearchOptions):
     auto: bool = False
     force: bool = False
     write: str | None = None
+    lock: bool | None = None
     # output
     details: bool = False
     json: bool = False

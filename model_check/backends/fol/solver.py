@@ -12,7 +12,7 @@ from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from enum import Enum
-from functools import cache
+from functools import cache, cached_property
 from typing import Any, Protocol, cast
 
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
@@ -24,6 +24,7 @@ from .signature import Signature, strip_name_prefixes
 from .terms import Term
 
 __all__ = [
+    "SharedContext",
     "SolverAnswer",
     "SolverResult",
     "cvc5_version",
@@ -88,13 +89,33 @@ def solve_with_z3(
     return reply
 
 
+class SharedContext:
+    """One context of Z3 for many easy queries of one signature, since making a context takes longer
+    than solving one of those. Their work then depends a little on the earlier ones."""
+
+    def __init__(self) -> None:
+        self.work = 0
+
+    @cached_property
+    def context(self) -> Any:
+        return z3.Context()
+
+
 def solve_to_depth(
-    signature: Signature, problem: Problem, *, depth: int, resources: int, seed: int
+    signature: Signature,
+    problem: Problem,
+    *,
+    depth: int,
+    resources: int,
+    seed: int,
+    shared: SharedContext | None = None,
 ) -> SolverResult:
     """Run a query on Z3 with chains of at most ``depth`` instances, which ends matching loops."""
     tuning = BY_RELEVANCE | BY_SIMPLEX
     with global_z3_options({"smt.qi.eager_threshold": depth, "smt.qi.lazy_threshold": depth}):
-        return _run_z3(signature.to_smtlib(problem), problem, resources, seed, False, tuning)
+        return _run_z3(
+            signature.to_smtlib(problem), problem, resources, seed, False, tuning, shared
+        )
 
 
 @contextmanager
@@ -171,10 +192,16 @@ sooner, but loses the signal if the query still finds its answer."""
 
 
 def _run_z3(
-    text: str, problem: Problem, resources: int, seed: int, models: bool, tuning: dict[str, int]
+    text: str,
+    problem: Problem,
+    resources: int,
+    seed: int,
+    models: bool,
+    tuning: dict[str, int],
+    shared: SharedContext | None = None,
 ) -> SolverResult:
     disable_malloc_trimming()
-    context = z3.Context()
+    context = z3.Context() if shared is None else shared.context
     solver = z3.SimpleSolver(ctx=context)
     solver.set(
         mbqi=models,
@@ -194,6 +221,8 @@ def _run_z3(
             z3.Z3_solver_assert(context.ref(), solver.solver, formula.as_ast())  # add() is slow
     answer = str(solver.check())
     work = _read_statistic(solver, "rlimit count")
+    if shared is not None:  # the count is that of the context
+        work, shared.work = max(0, work - shared.work), work
     if answer == "unsat":
         core = {x.decl().name() for x in cast("Any", solver.unsat_core())}
         used = tuple(short for name, short in names.items() if name in core)

@@ -38,6 +38,7 @@ __all__ = [
     "add",
     "alpha_normalise",
     "apply_function",
+    "apply_operator",
     "cases_of",
     "compare",
     "conjunction",
@@ -150,6 +151,28 @@ def apply_function(function: Function, args: Sequence[Term] = ()) -> Term:
     """Build a function application, or a constant."""
     assert tuple([a.sort for a in args]) == function.domain, (function, [str(a) for a in args])
     return _intern_term("app", tuple(args), function.range, name=function.name, function=function)
+
+
+def apply_operator(op: str, args: Sequence[Term]) -> Term | None:
+    """Build an operation by its name, and simplify nothing, like :func:`instantiate`. Return None
+    unless it is well sorted, and linear."""
+    by_literal = any(x.op == "number" for x in args)
+    match op, [x.sort for x in args]:
+        case ("not", ["Bool"]) | ("implies", ["Bool", "Bool"]) | ("<=" | "<", ["Int", "Int"]):
+            sort = BOOL
+        case "and" | "or", ["Bool", *others] if {*others} == {BOOL}:
+            sort = BOOL
+        case "=", [left, right] if left == right:
+            sort = BOOL
+        case "ite", ["Bool", then, orelse] if then == orelse:
+            sort = then
+        case "+" | "-" | "*", ["Int", "Int"] if op != "*" or by_literal:
+            sort = INT
+        case "div" | "mod", ["Int", "Int"] if args[1].op == "number" and args[1].value > 0:
+            sort = INT
+        case _:
+            return None
+    return _intern_term(op, tuple(args), sort)
 
 
 # -------------------------------------------------------------------------------- connectives

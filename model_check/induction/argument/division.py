@@ -18,7 +18,7 @@ from ...backends.fol import terms as t
 from ...backends.fol.signature import Signature
 from ...backends.fol.terms import Term
 from ..obligations.lemma_hints import is_hint
-from .goals import Instance, Subgoal, body_for, signed_parts, split_goal
+from .goals import Instance, Subgoal, body_for, number_parts, signed_parts, split_goal
 
 __all__ = ["divide_by_hints", "needs_witness"]
 
@@ -38,7 +38,7 @@ def divide_by_hints(subgoal: Subgoal, hinted: Term, signature: Signature) -> lis
     parts.append(rest)
     if witnessed is not t.FALSE and needs_witness(subgoal.formula):
         parts = [y for x in parts for y in _divide_by_witness(x, witnessed, signature)]
-    return [] if parts == [subgoal] else parts
+    return [] if parts == [subgoal] else number_parts(subgoal, "h", parts)
 
 
 def _assuming(subgoal: Subgoal, condition: Term) -> Subgoal:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import cache
 
 from ....spec.lang.classes import dataclass
@@ -22,6 +22,7 @@ __all__ = [
     "Subgoal",
     "body_for",
     "join_subgoals",
+    "number_parts",
     "signed",
     "signed_parts",
     "split_goal",
@@ -38,6 +39,9 @@ class Subgoal:
     ``opened`` has each quantifier of the goal whose variables were replaced by Skolem constants,
     with those. ``origins`` are the subformulas of the goal that lead to the conclusion, outermost
     first and still with their variables, each with the truth value that it must have.
+
+    ``address`` names it in a record: ``g3/p0`` is the first path of the goal's fourth part, and
+    ``g0+g1`` the conjunction of two parts.
     """
 
     conclusion: Term
@@ -45,6 +49,7 @@ class Subgoal:
     opened: tuple[Instance, ...] = ()
     origins: tuple[tuple[Term, bool], ...] = ()
     path: tuple[Term, ...] = ()
+    address: str = field(default="", compare=False)
 
     @property
     def formula(self) -> Term:
@@ -75,7 +80,7 @@ class Subgoal:
         for x in self.path:
             del tests[x], tests[t.negate(x)]
         cases = (x for test, _ in tests.most_common(1) for x in (test, t.negate(test)))
-        return [replace(self, path=(*self.path, x)) for x in cases]
+        return number_parts(self, "p", (replace(self, path=(*self.path, x)) for x in cases))
 
     def instantiate(self, lemma: Term) -> tuple[Term, list[Instance]]:
         """Weaken a lemma to this goal's own message or node. Also return the instances used."""
@@ -114,7 +119,14 @@ def body_for(quantifier: Term, constants: Sequence[Term]) -> Term:
 def join_subgoals(subgoals: Sequence[Subgoal]) -> Subgoal:
     """Return the conjunction of some subgoals."""
     opened = dict.fromkeys(x for subgoal in subgoals for x in subgoal.opened)
-    return Subgoal(t.conjunction(x.formula for x in subgoals), opened=(*opened,))
+    address = "+".join(x.address for x in subgoals)
+    return Subgoal(t.conjunction(x.formula for x in subgoals), opened=(*opened,), address=address)
+
+
+def number_parts(whole: Subgoal, letter: str, parts: Iterable[Subgoal]) -> list[Subgoal]:
+    """Give the parts of a subgoal their addresses."""
+    prefix = f"{whole.address}/{letter}".removeprefix("/")
+    return [replace(x, address=f"{prefix}{i}") for i, x in enumerate(parts)]
 
 
 def signed(f: Term, is_true: bool) -> Term:
@@ -163,7 +175,7 @@ def split_goal(goal: Term, signature: Signature) -> list[Subgoal]:
             last = next(x for x in reversed(parts) if _can_split(*x))
             yield from split(*last, assuming(t.negate(signed(*x)) for x in parts if x is not last))
 
-    return [*split(goal, True, Subgoal(goal))]
+    return number_parts(Subgoal(goal), "g", split(goal, True, Subgoal(goal)))
 
 
 @cache

@@ -17,17 +17,27 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.source import class_span
 from ...backends.fol.execute import SymbolicActionResult
-from ...backends.fol.solver import cvc5_version
+from ...backends.fol.solver import SharedContext, cvc5_version
 from ...ir import nodes as n
 from ...native.machine.cache import hash_key_parts
 from ..bounded.cores import NOT_INDUCTIVE
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
+from ..records.format import Parts
+from ..records.recording import record_search
 from ..solving.cache import CachedProof, JsonCache, hash_obligation_inputs, hash_property
 from ..solving.handler_answers import Answer, HandlerAnswer, Obstacle
-from ..solving.prover import RESOURCES, TIME_LIMIT, ObligationResult, Problem, ProofStatus, Prover
+from ..solving.prover import (
+    RESOURCES,
+    TIME_LIMIT,
+    ObligationResult,
+    Problem,
+    ProofStatus,
+    Prover,
+    TooManyOpenError,
+)
 from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
-from .counterexamples import Judge
+from .counterexamples import Failure, Judge
 from .explanation import explain_failure, name_handler
 from .fitting import FittedWorlds
 from .partial_model import PartialModel
@@ -38,6 +48,8 @@ from .search import MODELS, ProofSearch
 __all__ = ["ArgumentProver", "find_edited_lemmas"]
 
 STRATEGY = "by subgoals"
+FURTHER_SEEDS = 2
+"""A query that stays undecided is searched again with this many other seeds."""
 BY_STEPS = (ObligationKind.INITIATION, ObligationKind.CONSECUTION)
 
 
@@ -60,11 +72,27 @@ def _has_had_full_effort(result: ObligationResult) -> bool:
     return bool(given) and not {Obstacle.LITTLE_EFFORT, Obstacle.ARITHMETIC}.issuperset(given)
 
 
+def _search_again(
+    start: Callable[..., ProofSearch], failure: Failure, *, has_record: bool
+) -> ProofSearch | None:
+    """Return a search with another seed that proves an undecided query. A stale record may have
+    misled the first one, so that is repeated without it."""
+    if failure.world is not None or failure.obstacle in (Obstacle.NO_PROOF, Obstacle.ARITHMETIC):
+        return None
+    for seed in range(0 if has_record else 1, FURTHER_SEEDS + 1):
+        search = start(seed=seed, record={})
+        if not search.is_late and search.run(may_persist=seed == 0) is None:
+            return search
+    return None
+
+
 @dataclass
 class ArgumentProver(Prover):
     """The prover for a class with a ``@lemma``, and for ``Proof(triggers="automatic")``."""
 
     uses_cache: bool = False
+    record: Mapping[str, Parts] | None = None
+    """The queries of earlier proofs, to be replayed. With None, no record is made either."""
     _is_brief: bool = False
     _may_persist: bool = True
     """False once an obligation is undecided in spite of the longest attempts."""
@@ -76,6 +104,10 @@ class ArgumentProver(Prover):
 
     _related: dict[tuple[str, int], set[str]] = field(default_factory=dict)
     """For each case of an action, the lemmas of the proofs that have needed a second round."""
+
+    _shared: SharedContext = field(default_factory=SharedContext)
+    vain_implications: set[str] = field(default_factory=set)
+    """The implications that have failed for lemmas which the steps preserve."""
 
     def prove(
         self,
@@ -177,13 +209,24 @@ class ArgumentProver(Prover):
         waiting.sort(key=lambda x: order.get(x.property_name, len(order)))  # lemma by lemma
         for result in self._prove_all(waiting):
             add(result)
+            if self.settings.most_open == 0 and self._is_lost(result):
+                raise TooManyOpenError
         failing = {x.property_label for x in waiting if not found[x.name].status.holds}
         for name, why in implications.items():
             if name in failing and not self._is_guess(name):
                 add(why)
+            elif not why.status.holds and name not in failing:
+                self.vain_implications.add(why.name)
         self._require_no_circle(cells, found)
         names = [*(x.name for x in implications.values()), *(x.name for x in cells)]
         return {name: found[name] for name in names if name in found}
+
+    def _is_lost(self, result: ObligationResult) -> bool:
+        """Whether an obligation is open, and a second round is unlikely to change that."""
+        is_last = not (self._is_brief and self.settings.thorough and result.handlers)
+        is_wrong = any(x.answer is Answer.NOT_INDUCTIVE for x in result.handlers)
+        is_goal = result.name.partition("/")[2] in self.conditions.goals  # it may still be implied
+        return not result.status.holds and (is_last or (is_wrong and not is_goal))
 
     # ------------------------------------------------------------------------ within one state
     def _derive_lemmas(
@@ -213,7 +256,16 @@ class ArgumentProver(Prover):
             self._list_premises(cell.property_name),
             self.conditions.invariant_order_indices,
         )
+        is_vain = (self.record or {}).get(cell.name) == {} and self._has_other_way(cell)
+        if is_vain and self._is_brief:  # if the steps fail, the second round tries it after all
+            handlers = (HandlerAnswer(name_handler(cell, None), Answer.UNDECIDED),)
+            reason = Answer.UNDECIDED.value
+            return ObligationResult(
+                cell.name, ProofStatus.UNKNOWN, reason=reason, handlers=handlers
+            )
         found = self.prove_obligation(cell, premises)
+        if found.record and not found.searched:
+            return found
         earlier = [x for x in premises if order[x] < order[cell.property_name]]
         cited = self._list_citations(cell.goal, cell.name)
         if not found.status.holds or not cited or set(found.lemmas) <= {*earlier, *cited}:
@@ -296,7 +348,7 @@ class ArgumentProver(Prover):
     def _queries(self) -> QueryCache:
         settings = self.settings
         needs_solver = settings.seeds or settings.smtlib is not None or settings.solver != "z3"
-        enabled = self.uses_cache and not needs_solver
+        enabled = self.uses_cache and not (needs_solver or settings.lock)
         return QueryCache(self.encoder_for_options(MODELS), enabled=enabled)
 
     @cached_property
@@ -341,6 +393,7 @@ class ArgumentProver(Prover):
         used, work, problems = set[str](), 0, list[Problem]()
         begun: dict[tuple[object, ...], ProofSearch] = {}
         seeds = [*range(1, settings.seeds + 1)]
+        record, searched = dict[str, Parts](), 0
         for query in queries:
             case = self._case_of(cell, query)
             handler = name_handler(cell, case)
@@ -353,7 +406,11 @@ class ArgumentProver(Prover):
             )
             later = {x: partial(encode_after, x[:-1], case) for x in primed} if case else {}
             before = {x: partial(encoder.encode_pre_state_invariant, x) for x in query.hypotheses}
-            lemmas, is_known = self._queries.look_up(query, before | later)
+            name = encoder.name_in_record(cell, query)
+            parts = (self.record or {}).get(name, {})
+            # To replay instances takes no longer than to print and hash the query.
+            is_ground = bool(parts) and all(x.steps is not None for x in parts.values())
+            lemmas, is_known = self._queries.look_up(query, before | later, skip=is_ground)
             if not is_known:
                 related = self._related.setdefault((cell.action_label, query.case), set())
                 is_true = partial(is_true_counterexample, encoder, cell, case, query.hypotheses)
@@ -364,16 +421,17 @@ class ArgumentProver(Prover):
                     division=None if is_definedness else encoder.hints_of(cell.property_name, case),
                     judge=Judge(self._fitted, is_true), related=related,
                     induction=encoder.induction_of(cell), model=self._model,
+                    record=parts, shared=self._shared,
                 )  # fmt: skip
                 key = (cell.name, query.case, *before, *later)
                 search = begun[key] = self._begun.get(key) or start()
                 is_brief = self._is_brief or not settings.thorough
-                failure = search.run(
-                    is_brief=is_brief,
-                    is_guess=is_guess,
-                    may_persist=self._is_worth_persisting(cell),
-                )
+                may_persist = self._is_worth_persisting(cell)
+                failure = search.run(is_brief=is_brief, is_guess=is_guess, may_persist=may_persist)
                 work += search.work
+                if failure and may_persist and not (is_brief or is_guess):
+                    if other := _search_again(start, failure, has_record=bool(parts)):
+                        search, failure, work = other, None, work + other.work
                 if failure is not None:
                     if search.is_late and failure.world is None:
                         return ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
@@ -385,19 +443,25 @@ class ArgumentProver(Prover):
                 lemmas = search.used
                 if search.is_hard:
                     related.update(search.proved[-1].used)
-                self._queries.add(query, before | later, lemmas)
+                if not (is_ground and search.is_replayed):
+                    self._queries.add(query, before | later, lemmas)
                 problems += [x.problem for x in search.proved]
+                searched += not search.is_replayed
+                if self.record is not None:
+                    record[name] = record_search(search, is_for_lock=settings.lock)
                 seeds = [x for x in seeds if start(seed=x).run() is None]
             used.update(lemmas)
         if kinds := {x.answer for x in answers.values()} - {Answer.HOLDS}:
             self._begun |= begun
             reason = NOT_INDUCTIVE if Answer.NOT_INDUCTIVE in kinds else Answer.UNDECIDED.value
             handlers = (*answers.values(),)
-            return ObligationResult(
+            result = ObligationResult(
                 cell.name, ProofStatus.UNKNOWN, work=work, reason=reason, handlers=handlers
             )
-        stable = (len(seeds), settings.seeds) if settings.seeds else None
-        return replace(self._build_result(cell, used, work, problems), stable=stable)
+        else:
+            stable = (len(seeds), settings.seeds) if settings.seeds else None
+            result = replace(self._build_result(cell, used, work, problems), stable=stable)
+        return replace(result, record=(*record.items(),), searched=searched)
 
     def _gives_up_early(self, cell: ProofObligation) -> bool:
         """Whether nobody needs to know why this obligation fails."""

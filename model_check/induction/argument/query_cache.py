@@ -35,9 +35,11 @@ class QueryCache:
         sorts += [x.name for x in encoder.conditions.majorities]
         self._shared = hash_key_parts([encoder_source_hash(), z3_version(), *sorts])
 
-    def look_up(self, query: Query, available: Available) -> tuple[list[str], bool]:
+    def look_up(
+        self, query: Query, available: Available, *, skip: bool = False
+    ) -> tuple[list[str], bool]:
         """Return lemmas that have proved this goal, and whether they still say the same."""
-        if not self._enabled:
+        if skip or not self._enabled:
             return [], False
         known = self._kept.get(self._digest(query, available, ())) or {}
         for digest, used in known.items():

@@ -1,5 +1,6 @@
 """Decide one query of a written argument. One strategy serves them all:
 
+0. Replay the record of an earlier proof (:mod:`..records.instances`), and keep what still holds.
 1. Try the whole goal briefly, and otherwise split it (:mod:`.goals`).
 2. Try each subgoal by E-matching, from the lemmas that are cited or that proved its neighbours.
 3. Try it from all lemmas, with instances that are chosen by models (:mod:`.instantiation`).
@@ -18,17 +19,19 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cache, cached_property, partial
+from functools import cache, cached_property
 from itertools import groupby, islice
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from ...backends.fol import terms as t
 from ...backends.fol.hoisting import hoist_closed_quantifiers
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.smtlib import sorts_in
-from ...backends.fol.solver import SolverAnswer, solve_to_depth
+from ...backends.fol.solver import SharedContext, SolverAnswer, solve_to_depth
 from ...backends.fol.terms import Term
 from ..obligations.induction_rule import InductionStep
+from ..records.format import Part
+from ..records.instances import Scope
 from ..solving.handler_answers import Obstacle
 from ..solving.prover import RESOURCES, Problem, ProverSettings
 from ..solving.queries import Query, QueryEncoder
@@ -45,7 +48,10 @@ from .small_world import LEMMA
 __all__ = [
     "ALL_TERMS",
     "BARE",
+    "BRIEF",
+    "FULL",
     "MODELS",
+    "MODERATE",
     "THOUSAND",
     "WITNESSES",
     "Attempt",
@@ -74,6 +80,8 @@ MOST_PATH_SPLITS = 5
 """A subgoal is split into at most two to the power of this many paths."""
 
 Hypotheses = Mapping[str, Term]
+Opaque = Literal["", "quorums", "all"]
+"""Which shared helpers are hidden: none, those about quorums, or all."""
 
 
 class Attempt(NamedTuple):
@@ -96,6 +104,9 @@ class ProvedSubgoal(NamedTuple):
     problem: Problem
     instances: Sequence[tuple[GroundInstance, bool]] | None = None
     """If they were chosen by models: each instance, and whether it is in the unsat core."""
+    opaque: Opaque = ""
+    recorded: Part | None = None
+    """The part of a record whose instances these are."""
 
 
 class ProofSearch:
@@ -104,7 +115,8 @@ class ProofSearch:
     ``premises`` are those that the author has cited, and ``division`` is the lemma with its cases
     and witness. ``later`` encodes, on demand, each lemma that may be assumed after the step.
     ``related`` are the lemmas of hard proofs about the same handler; the caller may add more.
-    Without a ``judge``, no counterexample is returned.
+    Without a ``judge``, no counterexample is returned. ``record`` has parts of an earlier proof, by
+    the addresses of their subgoals. They are replayed in the ``shared`` context.
 
     After :meth:`run`, ``proved`` has the subgoals, and ``work`` is what Z3 has spent.
     """
@@ -125,6 +137,8 @@ class ProofSearch:
         later: Mapping[str, Callable[[], Term]] = {},
         induction: InductionStep | None = None,
         model: PartialModel | None = None,
+        record: Mapping[str, Part] = {},
+        shared: SharedContext | None = None,
         seed: int = 0,
     ) -> None:
         if induction is not None:  # its hypothesis then plays the part of the lemma before a step
@@ -141,7 +155,7 @@ class ProofSearch:
         self._failed: dict[tuple[object, ...], tuple[int, int]] = {}
         available = {x.removesuffix("'") for x in (*query.hypotheses, *later)} - {own}
         self._premises, self._division = [x for x in premises if x in available], division
-        self._related = related
+        self._related, self._record, self._shared = related, record, shared
         self._worlds = WorldSearch(encoders(MODELS), query, self._resources_in_time, judge)
         self._paused: dict[tuple[object, ...], InstanceSearch] = {}
         self._saturated: set[tuple[Subgoal, frozenset[str]]] = set()
@@ -159,6 +173,13 @@ class ProofSearch:
     def is_hard(self) -> bool:
         """Whether a brief run has left subgoals."""
         return bool(self._left)
+
+    @property
+    def is_replayed(self) -> bool:
+        """Whether the record has sufficed."""
+        recorded = (self._record.get(x.subgoal.address) for x in self.proved)
+        pairs = zip(self.proved, recorded, strict=True)
+        return all(y is not None and (y.steps is None or y is x.recorded) for x, y in pairs)
 
     @property
     def used(self) -> list[str]:
@@ -187,7 +208,8 @@ class ProofSearch:
     def _list_failures(self, *, is_guess: bool) -> list[Failure]:
         """Prove the easy subgoals, and look for a small counterexample to each other one."""
         left: list[Failure] = []
-        if self._try(Subgoal(self.query.goal), self._list_first_attempts()):
+        whole, was_split = Subgoal(self.query.goal), bool(self._record.keys() - {""})
+        if not was_split and (self._follow(whole) or self._try(whole, self._list_first_attempts())):
             return left
         for subgoal in self._list_hard_subgoals():
             if is_guess:
@@ -208,10 +230,24 @@ class ProofSearch:
 
     def _list_hard_subgoals(self) -> Iterator[Subgoal]:
         for subgoal in (x for x in self._list_subgoals() if not self._try_briefly(x)):
-            hinted = self._division
-            parts = [] if hinted is None else divide_by_hints(subgoal, hinted, self._signature)
+            parts = self._divide(subgoal)
             hard = (x for x in self._drop_trivial(parts) if not self._try_briefly(x))
             yield from hard if parts else [subgoal]
+
+    def _divide(self, subgoal: Subgoal) -> list[Subgoal]:
+        hinted = self._division
+        return [] if hinted is None else divide_by_hints(subgoal, hinted, self._signature)
+
+    @cached_property
+    def _parts_of_goal(self) -> dict[str, Subgoal]:
+        every = self._drop_trivial(split_goal(self.query.goal, self._signature))
+        return {x.address: x for x in every}
+
+    def split(self, subgoal: Subgoal) -> list[Subgoal]:
+        """Return the parts of the whole goal, those of a conjunction of them, or else two paths."""
+        if "+" in subgoal.address:
+            return [self._parts_of_goal[x] for x in subgoal.address.split("+")]
+        return subgoal.split_path() if subgoal.address else [*self._parts_of_goal.values()]
 
     def _drop_trivial(self, subgoals: Sequence[Subgoal]) -> list[Subgoal]:
         self.opened |= {x: None for subgoal in subgoals for x in subgoal.opened}
@@ -257,16 +293,13 @@ class ProofSearch:
     def _try_opaquely(self, subgoal: Subgoal) -> bool:
         """Hide the helpers about quorums that the lemmas share, and then all shared helpers."""
         names = {self._own, *self._premises} if self._premises else self.query.hypotheses
-        return any(
-            self.try_instances(subgoal, names, BRIEF, opaque=partial(hide_shared_helpers, sorts=x))
-            for x in (self._signature.subsets, None)
-        )
+        kinds: tuple[Opaque, ...] = "quorums", "all"
+        return any(self.try_instances(subgoal, names, BRIEF, opaque=x) for x in kinds)
 
     def _list_subgoals(self) -> Iterator[Subgoal]:
         """Split the goal. Most subgoals take less time than a call of Z3, so neighbours are first
         tried together; yield the others."""
-        every = self._drop_trivial(split_goal(self.query.goal, self._signature))
-        for _, group in groupby(every, lambda x: x.opened[:1]):
+        for _, group in groupby(self._list_unrecorded_subgoals(), lambda x: x.opened[:1]):
             while batch := [*islice(group, BATCH)]:
                 joined = join_subgoals(batch)
                 attempt = Attempt(self._select(self._likely, joined), BARE, 100, 8)
@@ -341,6 +374,56 @@ class ProofSearch:
         for case in cases:
             if not self._try(case, self._list_likely_attempts(case)):
                 yield from self._list_hard_paths(case)
+
+    # --------------------------------------------------------------------------------- replay
+    def _list_unrecorded_subgoals(self) -> list[Subgoal]:
+        """Split the goal, and return the parts that the record does not prove. We split today's
+        goal ourselves, so a record cannot leave out a case."""
+        left = dict(self._parts_of_goal)
+        for names in (x.split("+") for x in self._record if "+" in x):
+            if left.keys() >= {*names} and self._follow(join_subgoals([left[x] for x in names])):
+                left = {k: x for k, x in left.items() if k not in names}
+        return [x for x in left.values() if not self._follow(x)]
+
+    def _follow(self, subgoal: Subgoal) -> bool:
+        """Prove a subgoal as the record says: by itself, or all of its cases or paths."""
+        if (part := self._record.get(subgoal.address)) is not None:
+            if not (holds := self.replay(subgoal, part)):
+                self._cited.update(part.lemmas)
+                self._hints.update(part.lemmas)
+            return holds
+        below = f"{subgoal.address}/"
+        letter = next((x[len(below) :][:1] for x in self._record if x.startswith(below)), "")
+        if not letter or below.count("/") > MOST_PATH_SPLITS + 1:
+            return False
+        parts = self._divide(subgoal) if letter == "h" else subgoal.split_path()
+        before = len(self.proved)
+        if not (holds := bool(parts) and all(map(self._follow, self._drop_trivial(parts)))):
+            del self.proved[before:]
+        return holds
+
+    def replay(self, subgoal: Subgoal, part: Part) -> bool:
+        """Prove a subgoal from the lemmas and the instances of a part of a record."""
+        if part.steps is None:
+            lean, whole = self._select(part.lemmas, subgoal), self._select(part.lemmas)
+            attempts = Attempt(whole, LOCAL, 250, 7), Attempt(lean, BARE, 250, 8)
+            return self._try(subgoal, attempts) or self.try_instances(subgoal, whole, MODERATE)
+        if self.is_late or (scope := self.scope_of(subgoal, part.lemmas, part.opaque)) is None:
+            return False
+        try:
+            for step in part.steps:
+                scope.take(step)
+            attempt = Attempt(self._select(part.lemmas), MODELS, BRIEF // 2, 2)
+            proved = ProvedSubgoal(subgoal, attempt, (), scope.given, None, part.opaque, part)
+            return self._confirm(proved, scope.problem, scope.instances)
+        except RecursionError:  # instances can nest terms more deeply than one step may
+            return False
+
+    def scope_of(self, subgoal: Subgoal, names: Iterable[str], opaque: Opaque) -> Scope | None:
+        """Return the names that a record has for the problem of a subgoal with these lemmas."""
+        problem = self._build_problem(subgoal, self._select(names), opaque)
+        laws = self._encoders(MODELS).assumptions
+        return None if problem is None else Scope(self._signature, subgoal, problem, laws)
 
     # ------------------------------------------------------------------------------- attempts
     def _list_first_attempts(self) -> Iterator[Attempt]:
@@ -441,22 +524,24 @@ class ProofSearch:
             work = spent
         return False
 
+    def _build_problem(
+        self, subgoal: Subgoal, hypotheses: Hypotheses, opaque: Opaque
+    ) -> Problem | None:
+        """Return a problem without triggers; None if it has no helpers that are to be hidden."""
+        query = replace(self.query, hypotheses=hypotheses, goal=subgoal.formula)
+        whole = self._encoders(MODELS).query_to_named_assertions(query)
+        sorts = self._signature.subsets if opaque == "quorums" else None
+        return hide_shared_helpers(whole, sorts) if opaque else whole
+
     def try_instances(
-        self,
-        subgoal: Subgoal,
-        names: Iterable[str],
-        effort: int,
-        opaque: Callable[[Problem], Problem | None] | None = None,
+        self, subgoal: Subgoal, names: Iterable[str], effort: int, opaque: Opaque = ""
     ) -> bool:
-        """Choose instances of these lemmas by models, and have a new solver confirm them.
-        ``opaque`` hides parts of the problem, or returns None if there are none."""
+        """Choose instances of these lemmas by models, and have a new solver confirm them."""
         attempt = Attempt(self._select(names), MODELS, effort, 2)
         tried = subgoal, frozenset(attempt.hypotheses)
         if self.is_late or tried in self._saturated:
             return False
-        query = replace(self.query, hypotheses=attempt.hypotheses, goal=subgoal.formula)
-        whole = self._encoders(MODELS).query_to_named_assertions(query)
-        if (problem := whole if opaque is None else opaque(whole)) is None:
+        if (problem := self._build_problem(subgoal, attempt.hypotheses, opaque)) is None:
             return False
         unlikely = frozenset(f"{LEMMA}{x}" for x in attempt.hypotheses.keys() - self._likely)
         search = self._paused.pop(key := (*problem, unlikely), None) or InstanceSearch(
@@ -466,23 +551,34 @@ class ProofSearch:
         self._work += search.work - spent
         if answer is SolverAnswer.UNKNOWN:
             self._paused = dict([*self._paused.items(), (key, search)][-MOST_PAUSED:])
-        elif answer is SolverAnswer.SATISFIABLE and opaque is None:
+        elif answer is SolverAnswer.SATISFIABLE and not opaque:
             self._saturated.add(tried)
         if answer is not SolverAnswer.UNSATISFIABLE:
             return False
-        facts = [(f"{LEMMA}{i}", x.formula) for i, x in enumerate(search.instances)]
-        ground = [(name, hide_quantifiers(f)) for name, f in (*search.problem, *facts)]
+        proved = ProvedSubgoal(subgoal, attempt, (), problem, None, opaque)
+        return self._confirm(proved, search.problem, search.instances)
+
+    def _confirm(
+        self, claim: ProvedSubgoal, problem: Problem, instances: Sequence[GroundInstance]
+    ) -> bool:
+        """Solve a problem with these instances, and each quantifier as an atom. If that refutes it,
+        add ``claim`` to the proved subgoals, with the lemmas and instances that were needed."""
+        attempt, facts = claim.attempt, [x.formula for x in instances]
+        is_replay = claim.recorded is not None  # its instances are all needed, so none is tracked
+        named = ((f"{'instance.' if is_replay else LEMMA}{i}", f) for i, f in enumerate(facts))
+        ground = [(name, hide_quantifiers(f)) for name, f in (*problem, *named)]
         reply = solve_to_depth(
             self._signature, embed_orders(ground, self._signature.laws),
-            depth=attempt.depth, resources=self._resources(10 * effort), seed=0,
+            depth=attempt.depth, resources=self._resources(10 * attempt.effort),
+            seed=self._seed if is_replay else 0, shared=self._shared if is_replay else None,
         )  # fmt: skip
         self._work += reply.work
         if reply.answer is SolverAnswer.UNSATISFIABLE:
-            core = {int(x) for x in reply.used if x.isdigit()}
+            core = range(len(facts)) if is_replay else {int(x) for x in reply.used if x.isdigit()}
             used = tuple(x for x in reply.used if not x.isdigit())
-            kept = [(x, i in core) for i, x in enumerate(search.instances)]
-            problem += [(f"instance.{i}", facts[i][1]) for i in sorted(core)]
-            self.proved.append(ProvedSubgoal(subgoal, attempt, used, problem, kept))
+            kept = [(x, i in core) for i, x in enumerate(instances)]
+            whole = [*claim.problem, *((f"instance.{i}", facts[i]) for i in sorted(core))]
+            self.proved.append(claim._replace(used=used, problem=whole, instances=kept))
             self._hints.update(used)
         return reply.answer is SolverAnswer.UNSATISFIABLE
 

@@ -1,7 +1,8 @@
 """Find the refutations for a written argument, subgoal by subgoal. Nothing here is trusted.
 
-The prover's search is run again from the lemmas that it needed. Its Skolem constants become the
-checker's witnesses, and the refutations of its subgoals are joined by the cut rule.
+The proof's record is replayed. Where that has no instances, the prover's search is run again from
+the lemmas that it needed. Its Skolem constants become the checker's witnesses, and the refutations
+of its subgoals are joined by the cut rule.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from ..argument.opaque_helpers import MEANINGS
 from ..argument.orders import is_order
 from ..argument.search import ALL_TERMS, MODELS, THOUSAND, WITNESSES, ProofSearch, ProvedSubgoal
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
+from ..records.format import Parts
 from ..solving.prover import RESOURCES, ProverSettings
 from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
@@ -43,6 +45,7 @@ def refute_by_subgoals(
     query: Query,
     premises: Premises,
     resources: int,
+    record: Parts,
 ) -> list[Step] | None:
     """Refute the premises that stand for one query of an obligation."""
     main, own = instantiators(BY_DEPTH), cell.property_name
@@ -61,6 +64,7 @@ def refute_by_subgoals(
         division=None if is_definedness else lowering.hints_of(own, case),
         later={x: partial(after.__getitem__, x) for x in after},
         induction=lowering.induction_of(cell),
+        record=record,
     )
     searches = (start(seed=x) for x in range(SEEDS))
     if (search := next((x for x in searches if x.run() is None), None)) is None:

@@ -17,6 +17,7 @@ from ...backends.fol.signature import EncodingOptions
 from ...support.worker_pool import run_in_parallel
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..proof_scope import ProofScope, needs_stuttering_invariance
+from ..records.format import Parts
 from ..solving.portfolio import list_variations, solve_in_parts
 from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
@@ -60,9 +61,10 @@ def produce_certificate(
     report: Callable[[int, int, str], None] | None = None,
     *,
     parent: Mapping[str, object] | None = None,
+    record: Mapping[str, Parts] = {},
 ) -> Certificate:
     """Produce the certificate of a proof from the results of all its obligations. ``parent``
-    identifies the proof that it inherits invariants from."""
+    identifies the proof that it inherits invariants from. ``record`` has its queries' instances."""
     style = first_attempt_encoding(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
@@ -75,7 +77,7 @@ def produce_certificate(
     statement.data = {"theorem": describe_theorem(conditions, scope), **statement.data}
     if parent is not None:
         statement.data["inherits"] = {**parent, "invariants": list(conditions.inherited)}
-    producer = _RefutationProducer(statement, style, settings.resources)
+    producer = _RefutationProducer(statement, style, settings.resources, record)
     wanted: list[tuple[Obligation, str]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []
     covered = 0
@@ -118,8 +120,13 @@ MAX_SEQUENTIAL_OBLIGATIONS = 200
 
 class _RefutationProducer:
     def __init__(
-        self, statement: CertificateTransitionSystem, style: EncodingOptions, resources: int
+        self,
+        statement: CertificateTransitionSystem,
+        style: EncodingOptions,
+        resources: int,
+        record: Mapping[str, Parts],
     ) -> None:
+        self.record = record
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
         self._instantiators: dict[tuple[EncodingOptions, bool], QuantifierInstantiator] = {}
@@ -187,7 +194,10 @@ class _RefutationProducer:
         if self.style.by_depth:
             if (whole := query(self.statement.translate)) is not None:
                 each = partial(self.quantifier_instantiator_for, by_tags=False)
-                return refute_by_subgoals(each, cell, whole, premises, self.resources)
+                parts = self.record.get(self.statement.lowering.name_in_record(cell, whole), {})
+                attempt = partial(refute_by_subgoals, each, cell, whole, premises, self.resources)
+                steps = attempt(parts) if parts else None
+                return attempt({}) if steps is None else steps
         elif self.style.by_positions:
             if (whole := query(self.statement.translate)) is not None:
                 return self.refute_each_conjunct(whole, premises, cell.property_name)

@@ -178,6 +178,8 @@ class VerificationConditions:
     """The lemmas that have cases or a witness, in the form of :mod:`.lemma_hints`."""
     excludes_errors: bool = False
     """Whether a step that raises an error counts as disabled. Its definedness is still proved."""
+    by_search: bool = False
+    """Whether a proof with triggers is encoded and proved like a written argument."""
 
     def add_rule_premises_to_goals(
         self, added: Sequence[RankingRulePremise | RefinementPremise]

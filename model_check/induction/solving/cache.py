@@ -114,10 +114,12 @@ class AnswerCache:
 class ProofCache:
     """The cache entry of one proof."""
 
-    def __init__(self, proof: Proof, *, enabled: bool = True) -> None:
+    def __init__(self, proof: Proof, *, enabled: bool = True, by_search: bool = False) -> None:
         home = proof.protocol.__module__
         if proof.triggers == "positions":  # the module of an inferred one is numbered by the run
             home = f"{proof.of.__module__} by positions"
+        if by_search:  # the other prover would take these entries, and mix two encodings
+            home += " by search"
         self._name = hash_key_parts([home, proof.protocol.__qualname__, proof.name])
         self._kept = JsonCache("proofs", CachedProofs, enabled=enabled)
         self._failed = JsonCache("attempts", dict[str, str], enabled=enabled)
@@ -244,6 +246,7 @@ def encoder_source_files() -> list[Path]:
     files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
     trusted = ("goals", "instantiation", "orders", "prover", "query_cache", "search")
     files += [here / f"induction/argument/{x}.py" for x in (*trusted, "division", "opaque_helpers")]
+    files.append(here / "induction/records/instances.py")
     return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
 
 

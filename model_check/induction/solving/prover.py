@@ -41,6 +41,7 @@ from ..obligations.proof_obligations import (
     ProofObligation,
     VerificationConditions,
 )
+from ..records.format import Parts
 from .cache import CachedProof, CachedProofs, hash_obligation_inputs
 from .handler_answers import HandlerAnswer
 from .portfolio import solve_in_parts
@@ -142,6 +143,10 @@ class ObligationResult:
     """The digest of each strategy that has newly failed, with the solver's reason."""
     handlers: tuple[HandlerAnswer, ...] = ()
     """For a written argument, the answer for each handler of the action, unless all hold."""
+    record: tuple[tuple[str, Parts], ...] = ()
+    """For a written argument, the record of each query that was solved in this run."""
+    searched: int = 0
+    """How many of those queries needed more than the record that the prover was given."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -163,6 +168,8 @@ class ProverSettings:
     solver: str = "z3"
     seeds: int = 0
     smtlib: Path | None = None
+    lock: bool = False
+    """Whether to make a record for a lock file. Every obligation is then solved again."""
 
 
 class TooManyOpenError(Exception):
@@ -383,7 +390,7 @@ class Prover:
             assert cell.goal is not None
             lemmas = (cell.goal.name,)
             return ObligationResult(cell.name, ProofStatus.UNCHANGED, lemmas=lemmas)
-        if self.settings.seeds or self.settings.smtlib is not None:
+        if self.settings.seeds or self.settings.smtlib is not None or self.settings.lock:
             return None
         for known in self.memory.get(cell.name, ()):
             if self.settings.solver != "z3" and known.confirmed != (cvc5_version() or ""):

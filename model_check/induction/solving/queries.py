@@ -303,6 +303,14 @@ class QueryEncoder:
             made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))
         return made
 
+    def name_in_record(self, cell: ProofObligation, query: Query) -> str:
+        """Return a name for a query that stays the same when other handlers are added."""
+        if cell.action is None or cell.part is ObligationKind.DEFINED:
+            return query.name
+        labels = [x.label for x in self.action_cases(cell.action)]
+        earlier = labels[: query.case].count(labels[query.case])
+        return f"{query.name} ({earlier + 1})" if earlier else query.name
+
     def goal_formula(self, cell: ProofObligation, case: SymbolicActionResult) -> Term:
         """Encode the whole property of an obligation, after one case of its action."""
         return self._memoised(

@@ -76,7 +76,7 @@ class ProofStrategy:
 
 def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the encoding style that works best overall."""
-    if conditions.is_argument:
+    if conditions.is_argument or conditions.by_search:
         return BY_DEPTH
     if conditions.proof.triggers != "tags":
         return BY_READS if conditions.proof.triggers == "reads" else BY_POSITIONS

@@ -31,6 +31,7 @@ FIND_PROOF = (
     _stage("adapting the base's lemmas", in_file("given_lemmas", "adapt_quorums")),
     _stage("looking for a bug", in_file("bug_search", "before_proof")),
     _stage(MAJORITIES, in_file("majorities", "run_if_mixed")),
+    _stage("replaying the base's proof", in_file("base_record")),
     _stage("starting from the base's lemmas", in_file("log_theorem", "start_from_base")),
     _stage(MAJORITIES, in_file("majorities")),
     _stage(THEOREM, in_file("log_theorem", "run_if_quicker")),

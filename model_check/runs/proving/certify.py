@@ -18,6 +18,7 @@ from ...discovery.discover import FoundProof, slug_of
 from ...induction.file_names import unique_file_names
 from ...induction.proof_scope import ProofScope, compute_proof_scope
 from ...induction.solving.prover import ProverSettings
+from ...induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ...induction.validation.instances import validate_proof
 from ...support.shell import quote_word
 from .clause_proofs import find_clause_proofs
@@ -177,10 +178,18 @@ def _produce(
     from ...induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
 
     made = produce_certificate(
-        name, p.conditions, p.results, scope, settings, report, parent=parent
+        name,
+        p.conditions,
+        p.results,
+        scope,
+        settings,
+        report,
+        parent=parent,
+        record=p.record.queries,
     )
     # The statement has its own formulas, so they are compared with plain Python as well.
-    validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
+    found = p.witnesses if p.witnesses.enabling else find_non_vacuity_witnesses(p.conditions)
+    validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], found, 0)
     return made
 
 

@@ -80,7 +80,7 @@ def find_clause_proofs(
     main = finished.conditions.proof
     for conditions in state_clause(main, clause, uses):
         for styled, is_last in _list_styles(conditions, main):
-            own = replace(settings, thorough=is_last, smtlib=None)
+            own = replace(settings, thorough=is_last, smtlib=None, lock=False)
             with suppress(SpecError, Unsupported):  # the clause is then reported as not proved
                 if result := _prove(styled, own, cache=finished.uses_cache, whole=whole):
                     yield result

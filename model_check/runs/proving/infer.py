@@ -53,6 +53,7 @@ def infer_lemmas_and_prove(
     states: int | None = None,
     cache: bool = True,
     least: bool = False,
+    locks: bool = False,
     report: Callable[[str], None] = lambda _: None,
     show: Callable[[InferenceResult], None] = lambda _: None,
     keep: Callable[[InferenceResult], None] = lambda _: None,
@@ -72,7 +73,7 @@ def infer_lemmas_and_prove(
     )
     limits = SearchLimits(deadline_s=deadline.at_s, states=states or SearchLimits().states)
     settings = replace(settings, deadline_s=deadline.at_s)
-    subject = ProofSubject(start, settings, Effort(limits, cache, least), status)
+    subject = ProofSubject(start, settings, Effort(limits, cache, least, locks), status)
     while True:
         runner = Runner(
             FIND_PROOF, subject, deadline, ends_at_proof=True, on_start=status.begin_stage

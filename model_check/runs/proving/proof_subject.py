@@ -116,11 +116,13 @@ class Status:
 
 
 class Effort(NamedTuple):
-    """How the search and the prover work. With ``least``, the prover minimises its hypotheses."""
+    """How the search and the prover work. With ``least``, the prover minimises its hypotheses.
+    With ``locks``, a variant starts from the lock file of its base."""
 
     limits: SearchLimits
     cache: bool
     least: bool
+    locks: bool = False
 
 
 class ProofSubject:
@@ -224,11 +226,28 @@ class ProofSubject:
         is_refuted: Callable[[Sequence[str]], bool] | None = None,
         closed: Mapping[str, CachedProof] | None = None,
     ) -> ProofResult:
+        """Make an attempt whose result is reported, unless a later one replaces it."""
+        result = self.attempt(source, settings, selection, is_refuted, closed)
+        self.last = source, result
+        if result.unproved and time.monotonic() >= (settings.deadline_s or 0):
+            raise TimeoutError
+        return result
+
+    def attempt(
+        self,
+        source: ProofSource,
+        settings: ProverSettings,
+        selection: Sequence[str] = (),
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
+        closed: Mapping[str, CachedProof] | None = None,
+        *,
+        locks: bool = False,
+    ) -> ProofResult:
         def report(done: int, of: int, name: str) -> None:
             self.status.report(f"proving {done} of {of}: {name}")
 
         self.begin_phase("proving")
-        result = prove(
+        return prove(
             source.proof,
             settings,
             selection=selection,
@@ -238,11 +257,8 @@ class ProofSubject:
             related=source.start.inherited,
             is_refuted=is_refuted,
             closed=closed,
+            locks=locks,
         )
-        self.last = source, result
-        if result.unproved and time.monotonic() >= (settings.deadline_s or 0):
-            raise TimeoutError
-        return result
 
     # ------------------------------------------------------------------------------------ results
     def conclude(self, made: InferenceResult) -> Outcome:

@@ -111,6 +111,7 @@ class ProofRun:
             jobs=options.jobs or count_processors(),
             solver=options.solver,
             seeds=options.seeds,
+            lock=bool(options.lock),
         )
         self.keep_draft: Callable[[ProofAnswer], None] = lambda _: None
         """Gets an answer before its warnings and certificate, which may outlast a limit."""
@@ -238,6 +239,7 @@ class ProofRun:
             seconds=self.deadline.left_s,
             cache=self.options.cache,
             least=self.options.minimise,
+            locks=self.options.lock is not False,
             report=lambda text: self.progress.report_lazy_text_if_due(lambda: text),
             show=show,
             keep=lambda made: self.keep_draft(to_answer(made)),
@@ -288,6 +290,7 @@ class ProofRun:
                     earlier=self._earlier,
                     is_refuted=is_refuted,
                     attempt=attempt,
+                    locks=options.lock is not False,
                     announce=EarlyAnswers(self.progress.print_notes).add,
                 )
         except TimeoutError:

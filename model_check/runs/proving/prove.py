@@ -23,7 +23,7 @@ from ...backends.fol.fragment import LogicFragment, classify_logic_fragment
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Term
 from ...induction.argument.false_lemmas import find_breaking_run
-from ...induction.argument.prover import ArgumentProver, find_edited_lemmas
+from ...induction.argument.prover import find_edited_lemmas
 from ...induction.bounded.cores import OnDemand
 from ...induction.code_conditions import CodeCondition
 from ...induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
@@ -36,6 +36,8 @@ from ...induction.obligations.proof_obligations import (
 from ...induction.obligations.ranking import add_ranking_obligations
 from ...induction.obligations.refinement import add_refinement_obligations
 from ...induction.proof_scope import ProofScope, compute_proof_scope
+from ...induction.records.files import read_inherited_record, read_own_record
+from ...induction.records.format import Record
 from ...induction.solving.cache import CachedProof, ProofCache
 from ...induction.solving.prover import (
     TIME_LIMIT,
@@ -52,6 +54,8 @@ from ...induction.validation.contracts import run_contract_tests_beside
 from ...induction.validation.earlier_comparisons import EarlierComparisons
 from ...induction.validation.instances import ValidationSummary, validate_proof
 from .core_search import CoreRun, is_shipped_core
+from .earlier_checks import EarlierChecks
+from .solving import Solved, Solver
 
 __all__ = [
     "ProofAttempt",
@@ -60,9 +64,6 @@ __all__ = [
     "cross_check_encodings_with_python",
     "prove",
 ]
-
-CACHE_WRITE_INTERVAL_S = 5.0
-"""How often newly proved obligations are written to the cache."""
 
 NOT_VALIDATED = ValidationSummary()
 
@@ -102,6 +103,9 @@ class ProofResult:
     """The lemmas of a written argument that are new or have changed since the last run."""
     code_conditions: tuple[CodeCondition, ...] = ()
     """What the proof would have to assume about the code. With any, it is open."""
+    record: Record = field(default_factory=Record)
+    is_lock_stale: bool = False
+    """Whether the proof has instances in a lock file of its own, and has needed a search too."""
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -222,6 +226,7 @@ def prove(
     attempt: ProofAttempt | None = None,
     closed: Mapping[str, CachedProof] | None = None,
     announce: Callable[[VerificationConditions, ObligationResult], None] | None = None,
+    locks: bool = False,
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
@@ -230,7 +235,8 @@ def prove(
     one inherits from is proved first, unless its result is among the ``earlier`` ones.
     ``is_refuted`` is as for :meth:`.Prover.prove`. Each result is also added to ``attempt``.
     ``closed`` has results of the prover from this run, which count like those in the cache.
-    ``announce`` gets each result of a written argument as it arrives.
+    ``announce`` gets each result of a written argument as it arrives. With ``locks``, the
+    proof starts from its lock file, and an argument without one from those of its base classes.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python; UsageError for ``least`` with inheritance.
@@ -258,17 +264,21 @@ def prove(
         parent = next((x for x in earlier if x.conditions.proof is proof.inherits), None)
         parent = parent or prove(
             proof.inherits,
-            replace(settings, smtlib=None),
+            replace(settings, smtlib=None, lock=False),
             cache=cache,
             report=report,
             earlier=earlier,
+            locks=locks,
         )
         inherited = _results_for_inherited_invariants(conditions, parent)
     # Most drafts of an argument fail, so its instances wait for the solver's answers.
     is_argument = conditions.is_argument
-    found = NonVacuityEvidence() if is_argument else find_non_vacuity_witnesses(conditions)
+    earlier_checks = EarlierChecks(conditions, enabled=cache and not (is_core or selection))
+    if (checks := earlier_checks.read()) is not None:
+        found = checks.witnesses
+    else:
+        found = NonVacuityEvidence() if is_argument else find_non_vacuity_witnesses(conditions)
     store = ProofCache(proof, enabled=cache)
-    cores = OnDemand(conditions, cache=cache)
     memory = store.read()
     if related is not None:
         for name, known in ProofCache(related, enabled=cache).read().items():
@@ -276,67 +286,54 @@ def prove(
     if closed:
         store.add_proofs(closed)
         memory |= {name: [x, *memory.get(name, ())] for name, x in closed.items()}
-    prover = (
-        ArgumentProver(conditions, settings, memory, uses_cache=cache)
-        if is_argument
-        else Prover(conditions, settings, memory, cores, failures=store.read_failures())
-    )
-    results: dict[str, ObligationResult] = {}
+    wanted = {c.name for c in cells}
+
+    def record_result(result: ObligationResult) -> None:
+        attempt.results[result.name] = result
+        if announce is not None and is_argument:
+            announce(conditions, result)
+        wanted.discard(result.name)  # implications are reported too, but not counted
+        if report is not None:
+            report(len(cells) - len(wanted), len(cells), result.name)
+
+    own = read_own_record(proof) if locks else None
+    locked = own or (read_inherited_record(proof) if locks and is_argument else Record())
+    solver = Solver(settings, cache, locked, record_result)
+    solved = Solved(Prover(conditions, settings), {}, Record())
     if not (found.broken or found.false):
-        wanted = {c.name for c in cells}
-        written_s = start_s
-
-        unwritten: dict[str, CachedProof] = {}
-
-        def record_result(result: ObligationResult) -> None:
-            nonlocal written_s
-            attempt.results[result.name] = result
-            if announce is not None and is_argument:
-                announce(conditions, result)
-            wanted.discard(result.name)  # implications are reported too, but not counted
-            if report is not None:
-                report(len(cells) - len(wanted), len(cells), result.name)
-            is_new = result.status is ProofStatus.PROVED
-            if (entry := result.known if is_new else result.unchanged) is not None:
-                unwritten[result.name] = entry
-                if (
-                    time.monotonic() > written_s + CACHE_WRITE_INTERVAL_S
-                ):  # so an interruption loses little
-                    store.add_proofs(unwritten)
-                    unwritten.clear()
-                    written_s = time.monotonic()
-
-        try:
-            results = inherited | prover.prove(cells, record_result, is_refuted)
-        finally:
-            store.add_proofs(unwritten)
-            if not (results and all(r.status.holds for r in results.values())):
-                store.write_failures(prover.failures)
-    if is_argument:
+        replayed = None if selection or least else solver.replay(conditions)
+        solved = replayed or solver.solve(conditions, cells, memory, is_refuted)
+        solved = solved._replace(results=inherited | solved.results)
+    prover, results, conditions = solved.prover, solved.results, solved.prover.conditions
+    styles = _list_styles(conditions, results.values())
+    is_checked = checks is not None and not least and checks.covers(results.values(), styles)
+    if is_argument and not is_checked:
         found = _search_instances(conditions, results, is_partial=bool(selection))
+    elif checks is not None and not is_checked:
+        found = find_non_vacuity_witnesses(conditions)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
+        cores = prover.cores or OnDemand(conditions, cache=cache)
         minimal = remove_redundant_lemmas(
             conditions, results, settings, prover.memory, cores, report
         )
-    validated = NOT_VALIDATED
+    validated, fragment = NOT_VALIDATED, None
     is_closed = all(r.status.holds for r in results.values()) and not (found.broken or found.false)
-    if results and not selection and is_closed:
-        branches = BranchCoverage()
-        if not is_core:  # first, since it can say where a difference lies
-            encoders = [
-                *map(prover.encoder_for_options, _list_styles(conditions, results.values()))
-            ]
-            branches = compare_every_branch(conditions, encoders, cache=cache)
-        validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
-        validated = validated._replace(branches=branches)
-    fragment = (
-        None
-        if is_argument and not is_closed
-        else _classify_logic_fragment(
-            prover, _obligations_needing_solver(conditions, cells, results), results.values()
-        )
-    )
+    if checks is not None and is_checked:
+        validated, fragment = checks.validated, checks.fragment
+    else:
+        if is_whole := bool(results) and not selection and is_closed:
+            branches = BranchCoverage()
+            if not is_core:  # first, since it can say where a difference lies
+                encoders = [*map(prover.encoder_for_options, styles)]
+                branches = compare_every_branch(conditions, encoders, cache=cache)
+            validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
+            validated = validated._replace(branches=branches)
+        if is_closed or not is_argument:
+            solved_ones = _obligations_needing_solver(conditions, cells, results)
+            fragment = _classify_logic_fragment(prover, solved_ones, results.values())
+        if is_whole:
+            earlier_checks.write(found, styles, validated, fragment)
     return ProofResult(
         conditions,
         results,
@@ -350,7 +347,13 @@ def prove(
         validated=validated,
         uses_cache=cache,
         edited=find_edited_lemmas(conditions, cache=cache) if is_argument else (),
+        record=solved.record,
+        is_lock_stale=bool(own and own.queries) and not least and _has_searched(solved),
     )
+
+
+def _has_searched(solved: Solved) -> bool:
+    return not solved.record.queries or any(x.searched for x in solved.results.values())
 
 
 def _search_instances(

@@ -20,7 +20,7 @@ def allow_only(monkeypatch, query, is_allowed):
     """Make every attempt on one query fail, but the searches for instances that are allowed."""
     attempt, by_instances = ProofSearch._attempt, ProofSearch.try_instances
 
-    def try_instances(search, subgoal, names, effort, opaque=None):
+    def try_instances(search, subgoal, names, effort, opaque=""):
         is_free = not search.query.name.startswith(query)
         names = {*names}
         return (is_free or is_allowed(names, effort, opaque)) and by_instances(
@@ -110,7 +110,7 @@ def is_backed(self, number: int) -> bool:
     ("number", "code"), [("m.stamp.number + 1", 0), ("m.stamp.number + 2", 12)]
 )
 def test_a_shared_helper_is_tried_opaquely(tmp_path, monkeypatch, number, code):
-    allow_only(monkeypatch, "any state/again", lambda _, __, opaque: opaque is not None)
+    allow_only(monkeypatch, "any state/again", lambda _, __, opaque: opaque != "")
     lemmas = SHARED + define("once", "all(self.is_backed(m.stamp.number) for m in self.notes)")
     pairs = "for m in self.notes for n in self.notes if n.stamp.number == m.stamp.number + 1"
     again = f"all(self.is_backed({number}) {pairs})"

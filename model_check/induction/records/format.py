@@ -1,0 +1,106 @@
+"""The record of a proof as plain data, and the JSON text of a lock file.
+
+"Records" in ``docs/reference/proving.md`` defines the format. A record is only advice to the
+prover, so reading checks its shape and its size, and nothing else.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from typing import Annotated, Literal
+
+import msgspec
+
+__all__ = [
+    "MOST_BYTES",
+    "MOST_STEPS",
+    "Hint",
+    "Part",
+    "Parts",
+    "Record",
+    "UnreadableRecordError",
+    "format_lock",
+    "parse_lock",
+]
+
+FORMAT, VERSION = "ballotproof record", 1
+
+MOST_BYTES = 32 << 20
+MOST_STEPS, MOST_CHARACTERS, MOST_PARTS = 20_000, 4_000, 2_000
+"""The limits for the steps of a part, for one step or name, and for the parts of a query."""
+
+Text = Annotated[str, msgspec.Meta(max_length=MOST_CHARACTERS)]
+Texts = Annotated[tuple[Text, ...], msgspec.Meta(max_length=MOST_STEPS)]
+
+
+class Part(msgspec.Struct, frozen=True, omit_defaults=True):
+    """How one subgoal follows from ``lemmas``. ``steps`` build the instances of quantifiers
+    (:mod:`.instances`); with None, the solver must find those. ``opaque`` says which helpers are
+    hidden (:mod:`..argument.opaque_helpers`)."""
+
+    lemmas: Texts = ()
+    steps: Texts | None = None
+    opaque: Literal["", "quorums", "all"] = ""
+
+
+Parts = Annotated[dict[Text, Part], msgspec.Meta(max_length=MOST_PARTS)]
+"""The parts of one query, by the addresses of their subgoals. An implication has none if it was
+tried in vain."""
+
+
+class Hint(msgspec.Struct, frozen=True, omit_defaults=True):
+    """The strategy that has proved an obligation of a ``Proof`` with triggers. ``style`` names
+    one of those in :mod:`.hints`."""
+
+    lemmas: Texts = ()
+    style: Text = ""
+    split: bool = False
+
+
+class Record(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What is kept of one proof: ``queries`` by their names, and ``hints`` by obligation."""
+
+    queries: dict[Text, Parts] = {}
+    hints: dict[Text, Hint] = {}
+
+
+class _Header(msgspec.Struct):
+    format: str
+    version: int
+
+
+class _Lock(msgspec.Struct):
+    proofs: dict[Text, Record]
+
+
+class UnreadableRecordError(Exception):
+    """The bytes are no lock file of this version. The message says why, as a clause."""
+
+
+def parse_lock(data: bytes) -> dict[str, Record]:
+    """Return the records of a lock file, by proof. **Errors** UnreadableRecordError."""
+    if len(data) > MOST_BYTES:
+        raise UnreadableRecordError(f"it is larger than {MOST_BYTES >> 20} MiB")
+    try:
+        header = msgspec.json.decode(data, type=_Header)
+        if header.format != FORMAT:
+            raise UnreadableRecordError("it is not a record of ballotproof")
+        if header.version != VERSION:
+            raise UnreadableRecordError(f"its format is not version {VERSION}")
+        return msgspec.json.decode(data, type=_Lock).proofs
+    except (msgspec.MsgspecError, RecursionError, UnicodeError):
+        raise UnreadableRecordError("it is damaged") from None
+
+
+def format_lock(records: Mapping[str, Record]) -> str:
+    """Return the text of a lock file. Each query has a line, so that a diff shows what changed."""
+
+    def nest(value: object, levels: int) -> str:
+        if not (levels and value and isinstance(value, dict)):
+            return json.dumps(value, separators=(",", ":"))
+        lines = (f"{json.dumps(k)}:{nest(x, levels - 1)}" for k, x in sorted(value.items()))
+        return "{\n" + ",\n".join(lines) + "\n}"
+
+    proofs = nest(msgspec.to_builtins(dict(records)), 3)
+    return f'{{"format":"{FORMAT}","version":{VERSION},"proofs":{proofs}}}\n'

@@ -1,0 +1,57 @@
+"""Save the record of a finished proof for ``prove --lock``, and say when it should be renewed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....spec.lang.errors import UsageError, shown_path
+from ....spec.lang.proof import Proof
+from ...answers.phrases import pluralise
+from ...induction.records.files import find_lock_file, read_lock, write_lock
+from ...induction.records.format import UnreadableRecordError
+from ..options import Options
+from .prove import ProofResult
+
+__all__ = ["describe_stale_lock", "save_lock", "validate_lock_option"]
+
+
+def validate_lock_option(options: Options, *, infers: bool) -> None:
+    """**Errors** UsageError unless ``--lock`` is absent, or is for whole written proofs."""
+    if not options.lock:
+        return
+    if infers:
+        raise UsageError(
+            "--lock is for a proof in a file; save this one with `--write FILE.py`, "
+            "and then run `ballotproof prove FILE.py --lock`"
+        )
+    if options.cells or options.selected_properties:
+        raise UsageError(
+            "--lock needs the whole proof; leave out --cell, --property and --invariant"
+        )
+
+
+def save_lock(proof: Proof, result: ProofResult) -> str:
+    """Write the lock file, and return a line for the report. **Errors** UsageError."""
+    if result.scope is None:
+        return "no lock file is written, since the proof is not finished"
+    record, name = result.record, shown_path(str(write_lock(proof, result.record)))
+    if not record.queries:
+        return f"wrote {name}: the lemmas of {pluralise(len(record.hints), 'proof obligation')}"
+    parts = [x for own in record.queries.values() for x in own.values()]
+    line = f"wrote {name}: the instances of {pluralise(len(parts), 'subgoal')}"
+    without = sum(x.steps is None for x in parts)
+    return f"{line}, except {without} of which it has only the lemmas" if without else line
+
+
+def describe_stale_lock(proof: Proof, result: ProofResult) -> Iterator[str]:
+    """Yield a line if a finished proof has a lock file that did not suffice in this run."""
+    if result.scope is None or (file := find_lock_file(proof)) is None:
+        return
+    try:
+        read_lock(file)
+        if not result.is_lock_stale:
+            return
+        problem = "is out of date"
+    except UnreadableRecordError as error:
+        problem = f"is ignored, because {error}"
+    yield f"{shown_path(str(file))} {problem}; to renew it, add --lock"

@@ -1,0 +1,136 @@
+"""Give the obligations of a proof to a prover, with what the cache and the lock files know."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import NamedTuple
+
+from ...induction.argument.prover import ArgumentProver
+from ...induction.bounded.cores import OnDemand
+from ...induction.obligations.proof_obligations import ProofObligation, VerificationConditions
+from ...induction.records.files import RecordCache
+from ...induction.records.format import Parts, Record
+from ...induction.records.hints import read_hints, write_hints
+from ...induction.solving.cache import CachedProof, CachedProofs, ProofCache
+from ...induction.solving.prover import (
+    ObligationResult,
+    ProofStatus,
+    Prover,
+    ProverSettings,
+    TooManyOpenError,
+)
+
+__all__ = ["Solved", "Solver"]
+
+CACHE_WRITE_INTERVAL_S = 5.0
+"""How often newly proved obligations are written to the cache, so an interruption loses little."""
+
+
+class Solved(NamedTuple):
+    """The ``results``, the ``prover`` that has their formulas, and the proof's ``record``. With
+    ``ProverSettings.lock`` that has only what this run has proved."""
+
+    prover: Prover
+    results: dict[str, ObligationResult]
+    record: Record
+
+
+class Solver(NamedTuple):
+    """``locked`` is the record from the lock files. ``report`` gets each result as it arrives."""
+
+    settings: ProverSettings
+    cache: bool
+    locked: Record
+    report: Callable[[ObligationResult], None]
+
+    def solve(
+        self,
+        conditions: VerificationConditions,
+        obligations: Sequence[ProofObligation],
+        memory: CachedProofs,
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
+    ) -> Solved:
+        """Prove the obligations with the prover that the proof asks for."""
+        store = ProofCache(conditions.proof, enabled=self.cache)
+        if conditions.is_argument:
+            return self._solve_by_search(conditions, obligations, store, memory)
+        for name, hint in read_hints(conditions, self.locked.hints).items():
+            memory[name] = [*memory.get(name, ()), hint]
+        cores = OnDemand(conditions, cache=self.cache)
+        prover = Prover(conditions, self.settings, memory, cores, failures=store.read_failures())
+        results = self._run(prover, obligations, store, is_refuted)
+        hints = write_hints(conditions, results.values()) if self.settings.lock else {}
+        return Solved(prover, results, Record(hints=hints))
+
+    def replay(self, conditions: VerificationConditions) -> Solved | None:
+        """Prove a whole ``Proof`` with triggers as a written argument is proved, since only that
+        prover has instances. Return None if there is no such record, and none is to be made, or if
+        an obligation stays open: the proof's own prover may do better, and explains a failure."""
+        proof, is_new = conditions.proof, self.settings.lock
+        is_plain = not (conditions.is_argument or conditions.premises or conditions.inherited)
+        if not (is_plain and proof.triggers != "reads" and (is_new or self.locked.queries)):
+            return None
+        own = self._replace(settings=replace(self.settings, most_open=0, thorough=is_new))
+        store = ProofCache(proof, enabled=self.cache, by_search=True)
+        conditions = replace(conditions, by_search=True)
+        with suppress(TooManyOpenError):
+            solved = own._solve_by_search(conditions, conditions.obligations, store, store.read())
+            if all(x.status.holds for x in solved.results.values()):
+                return solved
+        return None
+
+    def _solve_by_search(
+        self,
+        conditions: VerificationConditions,
+        obligations: Sequence[ProofObligation],
+        store: ProofCache,
+        memory: CachedProofs,
+    ) -> Solved:
+        kept, new = RecordCache(conditions.proof, enabled=self.cache), dict[str, Parts]()
+        known = kept.read() | self.locked.queries
+        prover = ArgumentProver(
+            conditions, self.settings, memory, uses_cache=self.cache, record=known
+        )
+
+        def report(result: ObligationResult) -> None:
+            new.update(result.record)
+            self.report(result)
+
+        try:
+            results = self._replace(report=report)._run(prover, obligations, store)
+        finally:
+            new |= {x: {} for x in prover.vain_implications if not new.get(x)}
+            kept.add({k: x for k, x in new.items() if x != known.get(k)})
+        return Solved(prover, results, Record(new if self.settings.lock else known | new))
+
+    def _run(
+        self,
+        prover: Prover,
+        obligations: Sequence[ProofObligation],
+        store: ProofCache,
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
+    ) -> dict[str, ObligationResult]:
+        written_s, unwritten = time.monotonic(), dict[str, CachedProof]()
+        results: Mapping[str, ObligationResult] = {}
+
+        def save(result: ObligationResult) -> None:
+            nonlocal written_s
+            self.report(result)
+            is_new = result.status is ProofStatus.PROVED
+            if (entry := result.known if is_new else result.unchanged) is not None:
+                unwritten[result.name] = entry
+                if time.monotonic() > written_s + CACHE_WRITE_INTERVAL_S:
+                    store.add_proofs(unwritten)
+                    unwritten.clear()
+                    written_s = time.monotonic()
+
+        try:
+            results = prover.prove(obligations, save, is_refuted)
+        finally:
+            store.add_proofs(unwritten)
+            if not (results and all(x.status.holds for x in results.values())):
+                store.write_failures(prover.failures)
+        return {**results}
