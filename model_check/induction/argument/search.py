@@ -107,6 +107,8 @@ class ProvedSubgoal(NamedTuple):
     opaque: Opaque = ""
     recorded: Part | None = None
     """The part of a record whose instances these are."""
+    arbitrary: Sequence[Term] = ()
+    """The constants of those instances that may have any value."""
 
 
 class ProofSearch:
@@ -414,7 +416,9 @@ class ProofSearch:
             for step in part.steps:
                 scope.take(step)
             attempt = Attempt(self._select(part.lemmas), MODELS, BRIEF // 2, 2)
-            proved = ProvedSubgoal(subgoal, attempt, (), scope.given, None, part.opaque, part)
+            proved = ProvedSubgoal(
+                subgoal, attempt, (), scope.given, None, part.opaque, part, scope.arbitrary
+            )
             return self._confirm(proved, scope.problem, scope.instances)
         except RecursionError:  # instances can nest terms more deeply than one step may
             return False

@@ -110,6 +110,9 @@ def _translate_instances(
     translate, found = main.translate, list[Instance]()
     origins: dict[Term, tuple[Term, dict[Term, int]]] = {}
     formulas = [f for name, f in proved.problem if not name.startswith("instance.")]
+    for x in proved.arbitrary:
+        assert x.function is not None
+        translate.witnesses[x.function] = main.placeholder_term_of_sort(x.sort)
     for instance, is_needed in proved.instances:
         q, chosen = instance.quantifier, instance.chosen
         for x in chosen:

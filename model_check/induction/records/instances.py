@@ -54,7 +54,7 @@ class Scope:
     ``laws`` are the facts that are axioms too.
 
     ``problem`` is the ``given`` one with the variables that instances have. After :meth:`take`,
-    ``instances`` has what the steps have made.
+    ``instances`` has what the steps have made, and ``arbitrary`` the constants of ``any``.
     """
 
     def __init__(
@@ -64,6 +64,7 @@ class Scope:
         self.given = [*problem]
         self.problem = [(name, t.rename_by_height(f)) for name, f in problem]
         self.instances: list[GroundInstance] = []
+        self.arbitrary: list[Term] = []
         self.functions: dict[str, Function] = {}
         self.terms: dict[str, Term] = {"true": t.TRUE, "false": t.FALSE}
         self._sorts = {to_word(x): x for _, f in self.problem for x in sorts_in(f)}
@@ -77,9 +78,9 @@ class Scope:
         places.sort(key=lambda x: (x[0] != "step", x[0] != "goal", x[0]))
         skolems = (x for _, own in subgoal.opened for x in own)
         formulas = (*skolems, *(f for _, f in places))
-        for f in dict.fromkeys(y for x in formulas for y in _list_symbols(x)):
-            stem = to_word(FRESH.sub("", f.name))
-            self.functions[self._number(f"{stem}!") if FRESH.search(f.name) else stem] = f
+        for symbol in dict.fromkeys(y for x in formulas for y in _list_symbols(x)):
+            stem = to_word(FRESH.sub("", symbol.name))
+            self.functions[self._number(f"{stem}!") if FRESH.search(symbol.name) else stem] = symbol
         for place, f in places:
             self._name_quantifiers(place, f)
 
@@ -100,6 +101,7 @@ class Scope:
         if head == ANY:
             if len(words) == 1 and (sort := self._sorts.get(words[0])) is not None:
                 self.terms[own] = self._signature.fresh_constant("other", sort)
+                self.arbitrary.append(self.terms[own])
             return
         args = [x for x in map(self._look_up, words) if x is not None]
         if len(args) < len(words):

@@ -21,6 +21,7 @@ from ...induction.solving.prover import ObligationResult, ProofStatus
 from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...induction.validation.earlier_comparisons import hash_files, model_source_files
 from ...induction.validation.instances import ValidationSummary
+from ...ir import nodes as n
 from ...native.machine.cache import hash_key_parts
 from ...native.program.program_cache import package_source_digest
 
@@ -77,7 +78,8 @@ def _list_key_parts(conditions: VerificationConditions) -> Iterator[str]:
     proof, spec = conditions.proof, conditions.spec
     files = model_source_files(proof.protocol)
     yield from (package_source_digest(), hash_files(files), *map(str, files))
-    parts = (spec.init, *spec.actions, *spec.properties, *conditions.invariants, *conditions.steps)
+    parts: list[n.Action | n.Property] = [spec.init, *spec.actions, *spec.properties]
+    parts += (*conditions.invariants, *conditions.steps)
     yield hash_encoder_inputs(conditions, parts)
     yield repr(([x.name for x in parts], conditions.goals, conditions.inherited))
     yield repr((proof.network, proof.restarts, proof.scenario, proof.quorums_intersect))

@@ -79,7 +79,7 @@ def test_an_edited_lemma_comes_first_and_is_all_that_is_solved(tmp_path, solved)
         ("high", True),
         ("plain", False),
     ]
-    assert solved == ["any state/goal", "copy/high notes"]
+    assert solved == ["copy/high notes"]  # the record says that `goal` follows from no lemma
 
 
 VARIANT = """
