@@ -11,8 +11,18 @@ from typing import TYPE_CHECKING, TextIO
 if TYPE_CHECKING:
     from .space_time import Marks
 
-__all__ = ["can_encode", "chart_characters_for", "width", "wrap_comma_separated", "wrap_note"]
+__all__ = [
+    "can_encode",
+    "chart_characters_for",
+    "width",
+    "wrap_comma_separated",
+    "wrap_note",
+    "wrap_words",
+    "fit_to_terminal",
+]
 
+_BEFORE_UNIT = re.compile(r"(?<=\d) (?=(?:ms|s|min|h)\b)")
+_COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _TO_COPY = re.compile(r"(^|:) +ballotproof |  # ")
 
 
@@ -41,19 +51,40 @@ def can_encode(stream: TextIO, text: str) -> bool:
     return True
 
 
+def wrap_words(text: str, first: str, rest: str, room: int) -> list[str]:
+    """Wrap a text at its spaces, with one indent for the first line and another for the rest. A
+    duration keeps its unit."""
+    lines = textwrap.wrap(
+        text if "\0" in text else _BEFORE_UNIT.sub("\0", text),
+        max(room, len(rest) + 20),
+        initial_indent=first,
+        subsequent_indent=rest,
+        break_long_words=False,
+        break_on_hyphens=False,
+    )
+    return lines if "\0" in text else [x.replace("\0", " ") for x in lines]
+
+
 def wrap_note(text: str, indent: str, room: int) -> list[str]:
     """Wrap a line between its words, and indent the further parts. A line that is meant to be
     copied stays whole: a command of ballotproof, or code with a comment."""
-    if len(indent + text) <= room or _TO_COPY.search(text):
+    if len(indent + _COLOUR.sub("", text)) <= room or _TO_COPY.search(text):
         return [indent + text]
     first = indent + " " * (len(text) - len(text.lstrip()))
-    return textwrap.wrap(
-        text.lstrip(),
-        max(room, len(first) + 20),
-        initial_indent=first,
-        subsequent_indent=first + "  ",
-        break_long_words=False,
-        break_on_hyphens=False,
+    return wrap_words(text.lstrip(), first, first + "    ", room)
+
+
+def fit_to_terminal(text: str, stream: TextIO) -> str:
+    """Wrap the long lines that a terminal would break inside a word. A program gets them whole, and
+    a line of source stays above its carets."""
+    if not stream.isatty():
+        return text
+    lines, room = text.split("\n"), width()
+    is_marker = [not x.strip(" ^") and "^" in x for x in (*lines, "")]
+    return "\n".join(
+        part
+        for i, line in enumerate(lines)
+        for part in ([line] if any(is_marker[i : i + 2]) else wrap_note(line, "", room))
     )
 
 

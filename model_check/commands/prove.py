@@ -12,6 +12,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.progress import Progress, format_duration
+from ..answers.terminal import width, wrap_words
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
@@ -33,6 +34,7 @@ from ..runs.proving.lock_files import describe_stale_lock, save_lock, validate_l
 from ..runs.proving.proof_details import summarise_needed_lemmas
 from ..runs.proving.proof_failures import format_open_obligations, suggest_next_step
 from ..runs.proving.proof_report import format_headline, format_proof_report
+from ..runs.proving.proof_summary import summarise_theorem
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
 from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
@@ -127,6 +129,11 @@ def run_prove(options: Options) -> int:
                 *(certifier.report_lines(one.identity, paint) if certifier else ()),
             ):
                 echo_lines(line)
+            is_one_of_shipped = len(found) > 1 and ".py" not in one.module
+            if not (options.quiet or is_one_of_shipped):
+                theorem = summarise_theorem(answer, options.write)
+                if lines := wrap_words(theorem, "  ", "  ", width()):
+                    echo_lines(lines)
             print_warnings(answer.warnings)
             warnings.update(answer.warnings)
         return answer

@@ -24,7 +24,8 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
 
     if made.log is not None:
-        yield from format_meaning(made.log)
+        if details or made.reason or made.code is not ExitCode.HOLDS:
+            yield from format_meaning(made.log)  # a wrong guess can only lose a proof
         if made.log.lemmas:
             advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
             origin = "inferred in an earlier run" if made.log.is_from_last_proof else "inferred"

@@ -71,7 +71,8 @@ def format_proof_report(
     if inference is not None and not is_refuted:
         yield from format_inference(inference, details=details, written=written)
     if p.results:
-        yield from (f"  {x} proved" for x in _count_obligations(p))
+        if details or p.code is not ExitCode.HOLDS:
+            yield from (f"  {x} proved" for x in _count_obligations(p))
         if details:
             yield from ("", *format_obligation_matrix(p, paint), "", *format_statistics(p))
         states, configurations = one.import_cross_checked

@@ -311,7 +311,8 @@ def test_a_proof_is_inferred_saved_and_certified(name, tmp_path):
     saved = tmp_path / f"{name}_saved.py"
     run = command("prove", copy(name, tmp_path), "--jobs=1", "--write", saved)
     assert run.exit_code == 0, run.output
-    assert "read as a replicated log" in run.stdout
+    assert "read as a replicated log" not in run.stdout
+    assert "It is proved that " in run.stdout
     assert "next:" not in run.stdout
     if name == "viewstamped":
         said = re.sub(r"\S*viewstamped_\d+\.py", "viewstamped.py", run.stdout)
