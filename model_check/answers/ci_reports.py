@@ -30,6 +30,7 @@ __all__ = [
     "format_junit",
     "format_markdown_summary",
     "format_sarif",
+    "merge_by_cause",
 ]
 
 SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
@@ -93,7 +94,7 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     outline: str = ""
     """What its counterexample has in common with near-identical ones."""
     cause: str = ""
-    """The last step of the counterexample in which a variant does what its base would not."""
+    """The decisive step of the counterexample, in which a variant does what its base would not."""
 
 
 def format_junit(entries: Sequence[ReportEntry]) -> str:
@@ -139,7 +140,7 @@ def _truncated_headline(e: ReportEntry) -> str:
     return _truncate_middle("; ".join(filter(None, (e.headline, e.cause))), LINE_CHARACTERS)
 
 
-def _merge_by_cause(entries: Iterable[ReportEntry]) -> Iterator[ReportEntry]:
+def merge_by_cause(entries: Iterable[ReportEntry]) -> Iterator[ReportEntry]:
     """Keep the first of the failures that have their cause in one line, since that is one bug."""
     seen: set[SourceLocation] = set()
     for e in entries:
@@ -173,7 +174,7 @@ def _replace_invalid_xml_characters(text: str) -> str:
 def format_sarif(entries: Sequence[ReportEntry]) -> str:
     """Write one result per bug. Counterexamples are shortened until the file is within GitHub's
     limits."""
-    wrong = [e for e in _merge_by_cause(entries) if e.code]
+    wrong = [e for e in merge_by_cause(entries) if e.code]
     kept, steps = wrong[:SARIF_RESULTS], SARIF_STEPS
     while True:
         rules = list({e.rule: _sarif_rule(e) for e in kept}.values())
@@ -269,7 +270,7 @@ def format_gitlab_code_quality(entries: Sequence[ReportEntry]) -> str:
             "severity": "critical",
             "location": {"path": e.at.file, "lines": {"begin": e.at.line}},
         }
-        for e in _merge_by_cause(entries)
+        for e in merge_by_cause(entries)
         if e.code
     ]
     return json.dumps(found, indent=2) + "\n"
@@ -282,7 +283,7 @@ def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
     (actions/toolkit, ``command.ts``).
     """
     lines = []
-    for e in _merge_by_cause(entries):
+    for e in merge_by_cause(entries):
         file = _escape_github_property(e.at.file)
         title = _escape_github_property(_truncate_middle(e.headline, TITLE_CHARACTERS))
         place = f"file={file},line={e.at.line},title={title}"

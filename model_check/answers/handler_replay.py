@@ -12,23 +12,33 @@ import logging
 import random
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from contextlib import contextmanager, redirect_stderr, redirect_stdout, suppress
 from io import StringIO
 from pathlib import Path
-from types import CodeType, FrameType, FunctionType
+from types import CodeType, FrameType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
 from ...spec.lang.callees import names_in
 from ...spec.lang.mutable_values import thaw_value
-from ...spec.lang.node import Node, durable_fields, hosted_by, recovered
+from ...spec.lang.node import Node, hosted_by, recovered
 from ...spec.lang.nodes.life_cycle import field_hints, find_mistyped_part, nested_hints
 from ...spec.lang.nodes.objects import copy_graph
 from ...spec.lang.source import class_span, member_span
+from .counterexample import Step
 from .node_steps import HANDLERS
 from .node_values import declared_type, format_fields, format_value
 from .value_formatting import record_fields, render
+from .variant_change import Override, change_of
 
-__all__ = ["Departure", "Replayed", "base_of", "replay_step"]
+__all__ = [
+    "Departure",
+    "Replayed",
+    "Trial",
+    "matters_in_step",
+    "replay_step",
+    "retake_steps",
+    "trace_step",
+]
 
 MOST_DIFFERENCES = 2
 """Of one call, so that its mark stays short."""
@@ -36,13 +46,15 @@ MOST_DIFFERENCES = 2
 
 class Departure(NamedTuple):
     """What a variant does and its base would not. ``subject`` is the changed method or field, which
-    stands in ``line`` of ``file``. ``names`` are the attributes that it concerns."""
+    stands in ``line`` of ``file``. ``names`` are the attributes that it concerns. ``depth`` counts
+    the variant's own classes before the one that has the method."""
 
     subject: str
     file: str
     line: int
     difference: str
     names: frozenset[str]
+    depth: int = 0
 
     @property
     def text(self) -> str:
@@ -56,48 +68,119 @@ class Replayed(NamedTuple):
     departures: list[Departure]
 
 
-def base_of(cls: type[Any]) -> type[Any] | None:
-    """Return the node class that a variant changes: the first of another file, or its parent."""
-    bases = [x for x in cls.__mro__[1:] if issubclass(x, Node) and x is not Node]
-    return next((x for x in bases if x.__module__ != cls.__module__), bases[0] if bases else None)
-
-
 def replay_step(
     action: str, arguments: Mapping[str, Any], before: Mapping[Any, Any], after: Any
 ) -> Replayed | None:
-    """Call it inside the universe. ``before`` has all nodes, and ``after`` is the one that acts."""
-    if action not in HANDLERS or "draw" in arguments:
-        return None
-    try:
-        with _without_side_effects():
-            return _replay(action, arguments, before, after)
-    except (Exception, SystemExit):  # the step is shown without marks
-        return None
+    """Call it inside the universe. ``before`` has all nodes, and ``after`` is the one that acts.
+    Without ``after``, the step is only tried, and may lead to any state."""
+    with suppress(Exception, SystemExit), _without_side_effects():
+        node, recorder = _revive(before[arguments["node"]]), _Recorder(list(before))
+        watcher = _Watcher(type(node), recorder)
+        if action == "restart":
+            watcher.departures += _compare_durability(node)
+        with watcher.watching():
+            node = _take_step(node, action, arguments, recorder)
+        if after is None or format_fields(node) == format_fields(after):
+            return Replayed(recorder.sent, list(dict.fromkeys(watcher.departures)))
+    return None
 
 
-def _replay(
+def trace_step(
     action: str, arguments: Mapping[str, Any], before: Mapping[Any, Any], after: Any
-) -> Replayed | None:
-    stored = before[arguments["node"]]
+) -> dict[CodeType, set[int]]:
+    """Return the methods of the node that a step calls, in that order, and their lines that ran."""
+    with suppress(Exception, SystemExit), _without_side_effects():
+        node, ran = _revive(before[arguments["node"]]), dict[CodeType, set[int]]()
+        members = (x for cls in type(node).__mro__ if cls is not Node for x in vars(cls).items())
+        functions = (getattr(x, "fget", x) for name, x in members if not name.startswith("__"))
+        methods = {x.__code__ for x in functions if isinstance(x, FunctionType)}
+
+        def observe(frame: FrameType, event: str, _: object) -> Any:
+            if frame.f_code not in methods:
+                return None
+            ran.setdefault(frame.f_code, set()).update([frame.f_lineno] * (event == "line"))
+            return observe
+
+        previous = sys.gettrace()
+        sys.settrace(observe)
+        try:
+            node = _take_step(node, action, arguments, _Recorder(list(before)))
+        finally:
+            sys.settrace(previous)
+        if format_fields(node) == format_fields(after):
+            return ran
+    return {}
+
+
+def matters_in_step(
+    departure: Departure, action: str, arguments: Mapping[str, Any], before: Mapping[Any, Any]
+) -> bool:
+    """Whether a step has another effect with the base's method in place of the changed one. A vote
+    that is refused for another reason anyway has not. True if that cannot be tried."""
+    with suppress(Exception, SystemExit), _without_side_effects():
+        results = []
+        for is_restored in (False, True):
+            node, recorder = _revive(before[arguments["node"]]), _Recorder(list(before))
+            change, name = change_of(type(node)), departure.subject
+            is_method = isinstance(inspect.getattr_static(node, name), FunctionType)
+            if change is None or action == "restart" or not is_method:
+                return True
+            if is_restored:
+                vars(node)[name] = MethodType(change.list_overrides()[name].original, node)
+            _take_step(node, action, arguments, recorder)
+            vars(node).pop(name, None)
+            results.append((format_fields(node), recorder.effects))
+        return results[0] != results[1]
+    return True
+
+
+class Trial(NamedTuple):
+    """What a node does in one step of :func:`retake_steps`, and its fields after that."""
+
+    sent: list[tuple[Any, str]]
+    effects: list[str]
+    fields: dict[str, str]
+
+
+def retake_steps(steps: Sequence[Step], before: Mapping[Any, Any], kept: str = "") -> list[Trial]:
+    """Give one node its inputs again, as if the field ``kept`` were durable. Return nothing if that
+    is not possible."""
+    with suppress(Exception, SystemExit), _without_side_effects():
+        node, trials = _revive(before[steps[0].arguments["node"]]), list[Trial]()
+        for step in steps:
+            recorder = _Recorder(list(before))
+            node = _take_step(node, step.action, step.arguments, recorder, kept)
+            trials.append(Trial(recorder.sent, recorder.effects, format_fields(node)))
+        return trials
+    return []
+
+
+def _revive(stored: Any) -> Any:
+    """Return a live copy of a node in a state."""
     hints = field_hints(type(stored))
     node = object.__new__(type(stored))
     vars(node).update({name: _thaw(x, hints[name]) for name, x in record_fields(stored)[1:]})
     node.me = stored.me
+    return node
+
+
+def _take_step(
+    node: Any, action: str, arguments: Mapping[str, Any], recorder: _Recorder, kept: str = ""
+) -> Any:
+    """Return the node after a step. **Errors** KeyError if that is no handler or draws a number."""
+    if "draw" in arguments:
+        raise KeyError(action)
     given = [
-        x if name == "sender" else _thaw(x, declared_type(stored, name))
+        x if name == "sender" else _thaw(x, declared_type(node, name))
         for name, x in arguments.items()
         if name != "node"
     ]
-    recorder = _Recorder(list(before))
-    watcher = _Watcher(type(node), recorder)
     if action == "restart":
-        watcher.departures += _compare_durability(node)
-        node = recovered(node)
-    with hosted_by(recorder), watcher.watching():
+        old, node = node, recovered(node)
+        vars(node).update({kept: vars(old)[kept]} if kept else {})
+    with hosted_by(recorder):
         getattr(node, HANDLERS[action])(*given)
-    if format_fields(node) != format_fields(after):
-        return None
-    return Replayed(recorder.sent, list(dict.fromkeys(watcher.departures)))
+    return node
 
 
 def _thaw(value: Any, hint: Any) -> Any:
@@ -110,6 +193,7 @@ def _thaw(value: Any, hint: Any) -> Any:
 
 @contextmanager
 def _without_side_effects() -> Iterator[None]:
+    """Hide what the user's code prints, logs and draws."""
     state, level = random.getstate(), logging.root.manager.disable
     logging.disable()
     try:
@@ -121,14 +205,13 @@ def _without_side_effects() -> Iterator[None]:
 
 
 def _compare_durability(node: Any) -> Iterator[Departure]:
-    cls, base = type(node), base_of(type(node))
-    if base is None:
+    if (change := change_of(cls := type(node))) is None:
         return
     old, new = format_fields(node), format_fields(recovered(node))
-    for name in durable_fields(base):
+    for name, base in change.list_weakened_fields().items():
         if old[name] != new[name]:
             at = member_span(cls, name) or class_span(cls)
-            text = f"is lost; in {base.__name__} it is durable"
+            text = f"is lost; in {base} it is durable"
             yield Departure(name, at.file, at.line, text, frozenset({name}))
 
 
@@ -173,16 +256,11 @@ class _Watcher:
     """Runs the base's method on a copy of the node whenever a changed method is called."""
 
     def __init__(self, cls: type[Any], recorder: _Recorder) -> None:
-        self._recorder, self._base = recorder, base_of(cls)
-        self._originals: dict[CodeType, FunctionType] = {}
+        self._recorder, self._change = recorder, change_of(cls)
+        overrides = self._change.list_overrides().values() if self._change else ()
+        self._originals = {x.own.__code__: x for x in overrides}
         self._open: list[tuple[_Outcome | None, int]] = []
         self.departures: list[Departure] = []
-        if self._base is None:
-            return
-        for name in dir(self._base):
-            own, original = _find_function(cls, name), _find_function(self._base, name)
-            if own and original and own is not original and not name.startswith("__"):
-                self._originals[own.__code__] = original
 
     @contextmanager
     def watching(self) -> Iterator[None]:
@@ -198,18 +276,18 @@ class _Watcher:
             sys.setprofile(None)
 
     def _observe(self, frame: FrameType, event: str, result: Any) -> None:
-        if (original := self._originals.get(code := frame.f_code)) is None:
+        if (override := self._originals.get(code := frame.f_code)) is None:
             return
         if event == "call":
             given = [frame.f_locals[x] for x in code.co_varnames[: code.co_argcount]]
-            self._open.append((self._try(original, given), len(self._recorder.effects)))
+            self._open.append((self._try(override.original, given), len(self._recorder.effects)))
         elif event == "return":
             expected, known = self._open.pop()
             if expected is None:
                 return
             fields = format_fields(frame.f_locals[code.co_varnames[0]])
             actual = _Outcome(format_value(result), fields, self._recorder.effects[known:])
-            self._compare(frame, original, actual, expected)
+            self._compare(frame, override, actual, expected)
 
     def _try(self, method: Callable[..., Any], given: list[Any]) -> _Outcome | None:
         given, recorder = copy_graph(given), _Recorder(self._recorder.ids)
@@ -221,11 +299,13 @@ class _Watcher:
         return _Outcome(format_value(result), format_fields(given[0]), recorder.effects)
 
     def _compare(
-        self, frame: FrameType, original: FunctionType, actual: _Outcome, expected: _Outcome
+        self, frame: FrameType, override: Override, actual: _Outcome, expected: _Outcome
     ) -> None:
-        assert self._base is not None
-        code, base = frame.f_code, self._base.__name__
-        changed = [x for x in field_hints(self._base) if actual.fields[x] != expected.fields[x]]
+        assert self._change is not None
+        code, (_, original, base), own = frame.f_code, override, self._change.own
+        parent = next((x for x in own[1:] if x.__name__ == base), None)
+        compared = self._change.base_fields if parent is None else field_hints(parent)
+        changed = [x for x in compared if actual.fields[x] != expected.fields[x]]
         line = code.co_firstlineno
         if actual.result != expected.result:
             line = frame.f_lineno
@@ -239,7 +319,10 @@ class _Watcher:
         if said:
             text = " and ".join(said[:MOST_DIFFERENCES]) + ", ..." * bool(said[MOST_DIFFERENCES:])
             names = frozenset((*changed, *names_in(code), *names_in(original.__code__)))
-            self.departures.append(Departure(code.co_name, code.co_filename, line, text, names))
+            depth = next((i for i, x in enumerate(own) if code.co_name in vars(x)), 0)
+            self.departures.append(
+                Departure(code.co_name, code.co_filename, line, text, names, depth)
+            )
 
 
 def _compare_effects(actual: list[str], expected: list[str], base: str) -> list[str]:
@@ -249,12 +332,3 @@ def _compare_effects(actual: list[str], expected: list[str], base: str) -> list[
         instead = f"would {missing.pop(0)}" if missing else "does not"
         said.append(f"{'replies' if verb == 'reply' else verb + 's'} {rest} ({base} {instead})")
     return said + [f"does not {x} ({base} does)" for x in missing]
-
-
-def _find_function(cls: type[Any], name: str) -> FunctionType | None:
-    """Return a plain method or the getter of a property."""
-    member = inspect.getattr_static(cls, name, None)
-    member = member.fget if isinstance(member, property) else member
-    if not isinstance(member, FunctionType) or member.__code__.co_flags & inspect.CO_GENERATOR:
-        return None
-    return member

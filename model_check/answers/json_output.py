@@ -19,6 +19,7 @@ from ...spec.lang.graded_model import GradedModel
 from ..discovery.tla_model import DiscoveredTlaModel
 from ..explore.fingerprint_statistics import FingerprintStatistics
 from ..support.json_text import encode_json
+from .cause import Cause, find_cause
 from .counterexample import Counterexample
 from .evidence import software_versions
 from .expectation import Outcome, format_expectation
@@ -102,6 +103,8 @@ class ViolationJson(msgspec.Struct, frozen=True, kw_only=True):
     """The number of steps in the cycle of a lasso: 0 if it stops, null for a finite behaviour."""
     trace: msgspec.Raw | None
     """An ITF document, or null when no behaviour shows the violation."""
+    cause: Cause | None = None
+    """For a variant, what it changes, and the step of the trace in which that mattered."""
 
 
 class FingerprintJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -293,7 +296,8 @@ def model_result_to_json(
     violations = []
     for violation in violations_of(verdict):
         trace = _violation_to_itf_json(violation.counterexample, found, evidence)
-        violations.append(violation_to_json(violation.counterexample, trace))
+        cause = find_cause(violation.counterexample.behaviour, found.model)
+        violations.append(violation_to_json(violation.counterexample, trace, cause))
     return ModelResultJson(
         module=found.module,
         model=found.model.name,
@@ -361,7 +365,9 @@ def bounds_to_json(bounds: InstanceBounds) -> BoundsJson:
     )
 
 
-def violation_to_json(broken: Counterexample, trace: msgspec.Raw | None) -> ViolationJson:
+def violation_to_json(
+    broken: Counterexample, trace: msgspec.Raw | None, cause: Cause | None = None
+) -> ViolationJson:
     claim = broken.claim
     return ViolationJson(
         kind=claim.kind.value,
@@ -372,6 +378,7 @@ def violation_to_json(broken: Counterexample, trace: msgspec.Raw | None) -> Viol
         steps=broken.steps,
         cycle=broken.cycle,
         trace=trace,
+        cause=cause,
     )
 
 

@@ -10,15 +10,14 @@ from typing import Any
 from ...spec.lang.callees import names_in
 from ...spec.lang.contract.monitoring import explain_guesses
 from ...spec.lang.model import Model
-from ...spec.lang.node import durable_fields
 from ...spec.lang.nodes.description import description_of, is_cluster, is_model_method, roles_of
-from ...spec.lang.nodes.life_cycle import is_users
-from ...spec.lang.source import annotated_names
 from ...spec.lang.values import Universe
 from ..explore.property_checks import PropertyKind
 from . import terminal
 from .ansi_colours import PLAIN, Colouriser
+from .cause import find_cause_in_run
 from .counterexample import Behaviour, Counterexample, ViolatedProperty
+from .lost_fields import advise_on_lost_field
 from .node_run import NodeRun
 from .node_values import format_value
 from .round_panels import RoundPanels, join_names, wrap
@@ -86,27 +85,18 @@ def format_node_counterexample(
 def describe_cause(counterexample: Counterexample, model: Model | None) -> str:
     """Say in a sentence or two what has gone wrong, for the end of a long report."""
     claim, run = counterexample.claim, study_counterexample(counterexample, model)
+    cause, said = find_cause_in_run(run), list[str]()
     if claim.kind in OF_PROGRESS:
-        return f"{claim.name} is violated. {claim.missed or 'The cluster stalls after this run.'}"
-    if claim.place is None and claim.doc:
+        said = [f"{claim.name} is violated.", claim.missed or "The cluster stalls after this run."]
+    elif claim.place is None and claim.doc:
         return f"{claim.doc.rstrip('.')}."
-    said = _describe_witnesses(counterexample, run, model) or _describe_last_step(run)
-    return " ".join([f"{claim.name} is violated.", *said.split(), *_describe_lost_fields(run)])
-
-
-def _describe_lost_fields(run: NodeRun) -> list[str]:
-    """Name the user's own fields that the first such restart resets, since one may be the cause."""
-    for number, step in enumerate(run.behaviour.steps, 1):
-        if step.action == "restart" and (me := run.node_of(number)) is not None:
-            old, new = run.nodes[number - 1][me], run.nodes[number][me]
-            own = [x for cls in filter(is_users, type(old).__mro__) for x in annotated_names(cls)]
-            lost = [x for x in own if getattr(old, x, None) != getattr(new, x, None)]
-            if lost := [x for x in lost if x not in durable_fields(type(old))]:
-                return [
-                    f"The restart in step {number} resets {', '.join(dict.fromkeys(lost))}; a "
-                    "field survives only if its type is `Durable[...]`."
-                ]
-    return []
+    elif cause is None or cause.step is None:
+        symptom = _describe_witnesses(counterexample, run, model) or _describe_last_step(run)
+        said = [f"{claim.name} is violated.", *symptom.split()]
+    if cause is not None:
+        text = cause.describe()
+        said.append(text[0].upper() + text[1:] if said else text)
+    return " ".join([*said, *(() if claim.kind in OF_PROGRESS else advise_on_lost_field(run))])
 
 
 def format_broken_invariant(

@@ -15,13 +15,13 @@ from ...spec.lang.errors import BallotproofError
 from ...spec.lang.graded_model import GradedModel
 from ...spec.lang.model import Model
 from ...spec.lang.node import durable_fields
-from ...spec.lang.nodes.life_cycle import field_hints
 from ...spec.lang.values import Universe
 from .counterexample import Behaviour
-from .handler_replay import Departure, base_of, replay_step
+from .handler_replay import Departure, replay_step
 from .node_steps import HANDLERS, list_messages, list_nodes
 from .node_values import declared_type, format_value, is_sequence, list_fields
 from .value_formatting import render, sort_values
+from .variant_change import VariantChange, change_of
 
 __all__ = ["Cell", "NodeRun", "Round"]
 
@@ -87,12 +87,16 @@ class NodeRun:
             for number in range(1, len(self.states)):
                 self._trace_step(number, replays=universe is not None)
         self.rounds = self._divide()
-        self.read = {*read, *(x for each in self.departures for y in each for x in y.names)}
+        self.read_by_property = {*read}
+        self.read = {
+            *self.read_by_property,
+            *(x for each in self.departures for y in each for x in y.names),
+        }
 
     # -------------------------------------------------------------------------------- messages
     def _trace_step(self, number: int, *, replays: bool) -> None:
         step = self.behaviour.steps[number - 1]
-        if (received := self._received(number)) is not None:
+        if (received := self.received_in(number)) is not None:
             earlier = (x for x in reversed(range(number)) if received in self.sent[x])
             self.causes[number] = next(earlier, 0)
         old, new = (list_messages(x) for x in self.states[number - 1 : number + 1])
@@ -111,7 +115,8 @@ class NodeRun:
         step = self.behaviour.steps[number - 1]
         return step.arguments.get("node") if step.action in HANDLERS else None
 
-    def _received(self, number: int) -> tuple[Any, Any, str] | None:
+    def received_in(self, number: int) -> tuple[Any, Any, str] | None:
+        """Return the sender, recipient and text of the message that a step delivers."""
         step = self.behaviour.steps[number - 1]
         if step.action != "receive" or not {"sender", "node", "message"} <= step.arguments.keys():
             return None
@@ -121,14 +126,14 @@ class NodeRun:
     def describe_arrival(self, number: int) -> str:
         """Mark a message that arrives again, or late: in a later round, after a restart of either
         node, or after one that was sent later on the same link."""
-        if not (cause := self.causes.get(number)) or not (received := self._received(number)):
+        if not (cause := self.causes.get(number)) or not (received := self.received_in(number)):
             return ""
         between = range(cause + 1, number)
-        if any(self._received(x) == received for x in between):
+        if any(self.received_in(x) == received for x in between):
             return f"again, sent in step {cause}"
         is_late = any(cause < x.first <= number for x in self.rounds)
         for other in between:
-            if (overtaking := self._received(other)) is not None:
+            if (overtaking := self.received_in(other)) is not None:
                 is_late |= overtaking[:2] == received[:2] and self.causes[other] > cause
             elif self.behaviour.steps[other - 1].action in ("restart", "roll_back"):
                 is_late |= self.behaviour.steps[other - 1].arguments.get("node") in received[:2]
@@ -136,7 +141,7 @@ class NodeRun:
 
     def count_undelivered(self) -> int:
         """Count the messages that are sent and never arrive."""
-        return len({x for each in self.sent for x in each} - {*map(self._received, self.causes)})
+        return len({x for each in self.sent for x in each} - {*map(self.received_in, self.causes)})
 
     def list_results(self, number: int) -> Iterator[tuple[Any, str, Any]]:
         """Yield the node, ``outputs`` or ``replies``, and the value of each result of a step."""
@@ -236,10 +241,14 @@ class NodeRun:
                 if is_sequence(old) and is_sequence(new) and [*new][: len(old)] != [*old]:
                     yield me, name
 
+    def change_of(self, role: list[Any]) -> VariantChange | None:
+        """Return what these nodes change in their bases."""
+        return None if self._is_lab else change_of(type(self.nodes[0][role[0]]))
+
     def is_added(self, role: list[Any], name: str) -> bool:
         """Whether a field is a variant's own."""
-        base = None if self._is_lab else base_of(type(self.nodes[0][role[0]]))
-        return base is not None and name.partition(".")[0] not in field_hints(base)
+        change = self.change_of(role)
+        return change is not None and name.partition(".")[0] not in change.base_fields
 
     def is_essential(self, role: list[Any], name: str) -> bool:
         """Whether a field is durable, a role or a log, is read by the property or a marked method,

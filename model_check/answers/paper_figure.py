@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from ...spec.lang.values import Sort
 from ..support.latex_symbols import AMS_SIGNS, SIGNS
+from .cause import Cause, find_cause_in_run
 from .node_run import Cell, NodeRun, Round
 from .node_values import format_value, is_sequence
 from .value_formatting import is_record, record_fields, render
@@ -55,6 +56,7 @@ class Box(NamedTuple):
     height: float
     fill: str
     is_thick: bool = False
+    stroke: str = INK
 
 
 class Figure(NamedTuple):
@@ -63,14 +65,15 @@ class Figure(NamedTuple):
     shapes: list[Label | Box]
 
 
-def draw_rounds(run: NodeRun) -> Figure:
-    """Put the panels side by side as far as they fit."""
-    tables = [_Table(run, x) for x in run.list_roles()]
+def draw_rounds(run: NodeRun, verdict: str = "") -> Figure:
+    """Put the panels side by side as far as they fit. The last one ends with the ``verdict``."""
+    rounds, cause = _split_at_rival_leaders(run), find_cause_in_run(run)
+    tables = [_Table(run, x, [each.last for each in rounds] or [0]) for x in run.list_roles()]
     least = max(COLUMN / 2 - GAP, *(x.width for x in tables))
-    across = max(1, min(len(run.rounds), int((COLUMN + GAP) // (least + GAP))))
+    across = max(1, min(len(rounds), int((COLUMN + GAP) // (least + GAP))))
     width = max(least, (COLUMN + GAP) / across - GAP)
     shapes, top, bottom = list[Label | Box](), 0.0, 0.0
-    for i, each in enumerate(run.rounds or [Round(None, [], 0, 0)]):
+    for i, each in enumerate(rounds or [Round(None, [], 0, 0)]):
         top = bottom + GAP if i and i % across == 0 else top
         x, y = i % across * (width + GAP), top
         title = f"({i + 1}) {each.describe()}" if each.last else "initial state"
@@ -80,7 +83,8 @@ def draw_rounds(run: NodeRun) -> Figure:
         for table in tables:
             shapes += table.draw(each.last, x, y)
             y += table.height
-        for text, colour in _list_captions(run, each):
+        closing = [(verdict, MARK)] if verdict and each.last == len(run.behaviour.steps) else []
+        for text, colour in (*_list_captions(run, each, cause), *closing):
             for line in textwrap.wrap(text, int(width / LETTER), subsequent_indent=" "):
                 indent = LETTER * line.startswith(" ")
                 shapes.append(Label(x + indent, y + LINE / 2, line.strip(), colour))
@@ -89,7 +93,27 @@ def draw_rounds(run: NodeRun) -> Figure:
     return Figure(across * (width + GAP) - GAP, bottom, shapes)
 
 
-def _list_captions(run: NodeRun, each: Round) -> Iterator[tuple[str, str]]:
+def _list_leaders(run: NodeRun, number: int) -> list[Any]:
+    return [
+        me
+        for me, cells in run.cells[number].items()
+        if any(isinstance(x.value, Enum) and x.value.name == "LEADER" for x in cells.values())
+    ]
+
+
+def _split_at_rival_leaders(run: NodeRun) -> list[Round]:
+    """Return the rounds. If none ends with several leaders, the last such state ends one too."""
+    rivalries = [x for x in range(1, len(run.states)) if len(_list_leaders(run, x)) > 1]
+    if not rivalries or any(x.last in rivalries for x in run.rounds):
+        return run.rounds
+    end, rounds = rivalries[-1], list[Round]()
+    for x in run.rounds:
+        is_split = x.first <= end < x.last
+        rounds += [x._replace(last=end), x._replace(first=end + 1)] if is_split else [x]
+    return rounds
+
+
+def _list_captions(run: NodeRun, each: Round, cause: Cause | None) -> Iterator[tuple[str, str]]:
     """A log shows by itself what its messages have done, and the state of Paxos does not."""
     said: list[tuple[str, str]] = []
     has_log = any(run.is_log(x, y) for x in run.list_roles() for y in run.list_changing_fields(x))
@@ -100,9 +124,10 @@ def _list_captions(run: NodeRun, each: Round) -> Iterator[tuple[str, str]]:
         message = "" if has_log else _describe_decisive_message(run, number)
         if message:
             said.append((message, MARK if run.departures[number] else INK))
-        for departure in () if message else run.departures[number]:
-            name = departure.text.partition(" ")[0]
-            said.append((f"{render(me)}: {name} differs", MARK))
+        if cause is not None and number == cause.step:
+            said.append((f"{render(me)}: {cause.method} {cause.difference}", MARK))
+        elif not message:
+            said += [(f"{render(me)}: {x.subject} differs", MARK) for x in run.departures[number]]
         for owner, verb, value in run.list_results(number):
             said.append((f"{render(owner)} {verb} {format_value(value)}", INK))
     yield from dict.fromkeys(said)
@@ -146,12 +171,24 @@ def _as_slots(cell: Cell | None) -> dict[int, Any] | None:
     return dict(pairs) if is_dict and len(dict(pairs)) == len(pairs) else None
 
 
+def _choose_tints(logs: Sequence[Sequence[str]]) -> dict[tuple[int, str], str]:
+    """An entry has the colour of its first number, unless a rival at its index has that already."""
+    entries = [*dict.fromkeys((i, x) for log in logs for i, x in enumerate(log) if x)]
+    numbers = {x: int(m[0]) if (m := re.search(r"\d+", x)) else 0 for _, x in entries}
+    usual = {x: TINTS[n % len(TINTS)] for x, n in numbers.items()}
+    tints: dict[tuple[int, str], str] = {}
+    for index, entry in entries:
+        taken = {tint for (i, _), tint in tints.items() if i == index}
+        spare = (x for x in reversed(TINTS) if x not in (*taken, *usual.values()))
+        tints[index, entry] = next(spare, usual[entry]) if usual[entry] in taken else usual[entry]
+    return tints
+
+
 class _Table:
     """The rows of the nodes of one role. It has the same columns in each panel."""
 
-    def __init__(self, run: NodeRun, role: list[Any]) -> None:
+    def __init__(self, run: NodeRun, role: list[Any], ends: Sequence[int]) -> None:
         self._run, self._role = run, role
-        ends = [x.last for x in run.rounds] or [0]
         changing = run.list_changing_fields(role)
         shown = [x for x in changing if run.is_essential(role, x)] or changing
         logs = [x for x in shown if run.is_log(role, x)][:1]
@@ -169,6 +206,7 @@ class _Table:
         }
         self._log = logs[0] if logs else ""
         entries = [self._list_entries(x, me) for x in ends for me in role]
+        self._tints = _choose_tints(entries)
         self._cell_width = LETTER * (1 + max((len(x) for log in entries for x in log), default=0))
         log_width = max(LETTER * len(self._log), self._cell_width * max(map(len, entries)))
         self.width = self._name_width + sum(self._widths.values()) + log_width
@@ -210,10 +248,12 @@ class _Table:
         for x, name in zip(starts, (*self._widths, self._log), strict=True):
             if name:
                 yield Label(x, top + LINE / 2, name, QUIET)
+        logs = [self._list_entries(number, me) for me in self._role]
+        held = {(i, x) for log in logs for i, x in enumerate(log) if x}
+        disputed = {i for i, x in held for j, y in held if i == j and x != y}
         for row, me in enumerate(self._role):
             y = top + LINE + ROW * (row + 0.5)
-            values = (x.value for x in self._run.cells[number][me].values())
-            leads = any(isinstance(x, Enum) and x.name == "LEADER" for x in values)
+            leads = me in _list_leaders(self._run, number)
             if leads:
                 yield Box(left - 1.5, y - 5, self._name_width - 1, 10, "FFFFFF", is_thick=True)
             yield Label(left, y, render(me))
@@ -222,9 +262,10 @@ class _Table:
             for i, entry in enumerate(self._list_entries(number, me)):
                 if self._slots and not entry:
                     continue
-                x, term = starts[-1] + i * self._cell_width, re.search(r"\d+", entry)
-                tint = TINTS[int(term[0]) % len(TINTS) if term else 0]
-                yield Box(x, y - 5, self._cell_width, 10, tint, leads)
+                x, is_disputed = starts[-1] + i * self._cell_width, i in disputed
+                stroke = MARK if is_disputed else INK
+                tint = self._tints[i, entry]
+                yield Box(x, y - 5, self._cell_width, 10, tint, leads or is_disputed, stroke)
                 yield Label(x + LETTER / 2, y, entry)
 
 
@@ -242,7 +283,7 @@ def render_figure_as_svg(figure: Figure) -> str:
         if isinstance(x, Box):
             lines.append(
                 f'<rect x="{x.x:.1f}" y="{x.y:.1f}" width="{x.width:.1f}" height="{x.height:.1f}" '
-                f'fill="#{x.fill}" stroke="#{INK}" stroke-width="{_line_width(x)}"/>'
+                f'fill="#{x.fill}" stroke="#{x.stroke}" stroke-width="{_line_width(x)}"/>'
             )
         else:
             place = f'x="{x.x:.1f}" y="{x.y + FONT / 3:.1f}"'
@@ -264,7 +305,7 @@ def render_figure_as_tikz(figure: Figure) -> str:
     for x in figure.shapes:
         if isinstance(x, Box):
             lines.append(
-                rf"  \draw[fill=bp{x.fill}, line width={_line_width(x)}pt] "
+                rf"  \draw[draw=bp{x.stroke}, fill=bp{x.fill}, line width={_line_width(x)}pt] "
                 f"({x.x:.1f}, {x.y:.1f}) rectangle +({x.width:.1f}, {x.height:.1f});"
             )
         else:
@@ -288,4 +329,5 @@ def _line_width(box: Box) -> float:
 
 
 def _list_colours(shapes: Sequence[Label | Box]) -> list[str]:
-    return sorted({x.fill if isinstance(x, Box) else x.colour for x in shapes})
+    used = ((x.fill, x.stroke) if isinstance(x, Box) else (x.colour,) for x in shapes)
+    return sorted({colour for each in used for colour in each})

@@ -13,7 +13,9 @@ from threading import Event, Thread
 from typing import TextIO
 
 from ..explore.search import SearchProgress
+from ..support.stage_status import share_of_command
 from ..support.supervision import is_supervised, tell_supervisor
+from .terminal import fit_to_terminal
 
 __all__ = ["Progress", "estimate_remaining_states", "format_duration"]
 
@@ -91,7 +93,7 @@ class Progress:
         """Write lines that stay."""
         if not self._quiet:
             self.clear()
-            print(*lines, sep="\n", file=self._stream, flush=True)
+            print(fit_to_terminal("\n".join(lines), self._stream), file=self._stream, flush=True)
 
     @contextmanager
     def during(self, work: str) -> Generator[None]:
@@ -126,16 +128,17 @@ class Progress:
         self._shown = False
 
     def _write_status_line(self, phase: str, figures: str) -> None:
+        total = "" if (share := share_of_command()) is None else f"[{share:3.0%}] "
         if self._terminal:
             import shutil  # noqa: PLC0415  # only on a terminal
 
-            width = shutil.get_terminal_size().columns - 1
+            width = shutil.get_terminal_size().columns - 1 - len(total)
             # A long name is cut at the front, since its end distinguishes models.
             room = max(12, width - len(figures) - 2)
             name = phase if len(phase) <= room else "…" + phase[-room + 1 :]
-            self._stream.write("\r\x1b[K" + f"{name}: {figures}"[:width])
+            self._stream.write("\r\x1b[K" + total + f"{name}: {figures}"[:width])
         else:
-            self._stream.write(f"{phase}: {figures}\n")
+            self._stream.write(f"{total}{phase}: {figures}\n")
         self._stream.flush()
         self._shown = True
 

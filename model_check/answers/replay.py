@@ -6,7 +6,7 @@ code computes from the previous state.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from typing import TYPE_CHECKING, cast
@@ -34,7 +34,7 @@ from .value_formatting import render_call
 if TYPE_CHECKING:
     from ..backends.plain_python import PlainPythonSystem
 
-__all__ = ["Replay", "ReplayedState", "replay"]
+__all__ = ["Replay", "ReplayedState", "explain_refusals", "replay"]
 
 REMEMBERED = 1024
 """The number of recent states and steps whose results are cached."""
@@ -98,6 +98,21 @@ def replay(model: Model, behaviour: Behaviour) -> Replay:
     **Errors** SpecError if the specification raises an error on the way.
     """
     return _Replayer(model).replay(behaviour)
+
+
+def explain_refusals(model: Model, behaviour: Behaviour) -> Iterator[tuple[int, str]]:
+    """Yield the number of each step of a variant that changes a field of this model, its base, in
+    a way that the base does not. The text says what the base would have done."""
+    replayer, base = _Replayer(model), model.protocol.__name__
+    before, restarts = replayer.to_snapshot(behaviour.initial, 0), 0
+    for number, step in enumerate(behaviour.steps, 1):
+        restarts += step.action == "restart"
+        after = replayer.to_snapshot(step.state, restarts)
+        if after != before and step.action not in replayer.system.actions:
+            yield number, f"takes a step that {base} does not have"
+        elif after != before and (reason := replayer.explain_refusal(before, step, after)):
+            yield number, reason
+        before = after
 
 
 class _Replayer:
@@ -227,6 +242,20 @@ class _Replayer:
             if others:
                 reasons.append(f"the state is reached by {others[0]}")
         return ReplayedState(step.call(), real, tuple(reasons), tuple(broken))
+
+    def explain_refusal(self, before: Snapshot, step: Step, after: Snapshot) -> str:
+        same = self.targets(before, step.action, tuple(step.arguments.values()))
+        base = self.model.protocol.__name__
+        if after in same:
+            return ""
+        if same:
+            there, here = self.system.show(same[0]), step.state
+            fields = [x for x in self.execution.fields if x in there and there[x] != here[x]]
+            return f"gives {' and '.join(fields) or 'a field'} another value than in {base}"
+        _, *quoted = self.describe_failed_guard(before, step) or [""]
+        guard = quoted[0].strip() if quoted else ""
+        is_whole = guard and guard.count("(") == guard.count(")")
+        return f"allows this step; {base} forbids it" + f" by `{guard}`" * bool(is_whole)
 
     def describe_closest_enabled_step(
         self, steps: Sequence[execute.Step], state: State

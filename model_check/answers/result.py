@@ -14,6 +14,7 @@ from ..discovery.discover import SPEC, FoundModel
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from ..support.text_files import write_text
 from .ansi_colours import PLAIN
+from .cause import find_cause
 from .counterexample import Behaviour, Counterexample
 from .counterexample_drawing import render_notebook_fragment, render_page, render_svg
 from .expectation import Outcome, outcome_of
@@ -23,7 +24,7 @@ from .terminal import chart_characters_for, width
 from .text_report import ModelResult, format_full_report, format_warnings
 from .verdict import ExitCode, Verdict, has_spent_budget, headline, warnings_of
 
-__all__ = ["Result", "pair_with_origin"]
+__all__ = ["Result", "build_story", "pair_with_origin"]
 
 
 class Result:
@@ -148,18 +149,24 @@ class Result:
         return None if self.counterexample is None else self.counterexample.behaviour
 
     def _player_trace_data(self) -> TraceData | None:
-        found = self.counterexample
-        if found is None or found.behaviour is None:
-            return None
-        protocol = self.model.protocol if isinstance(self.model, Model) else None
-        story = build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
-        if isinstance(self.model, Model) and found.behaviour.is_of_nodes:
-            from .node_counterexample import study_counterexample  # noqa: PLC0415  # only for node code
+        return build_story(self.model, self.verdict)
 
-            run = study_counterexample(found, self.model)
-            for number, moment in enumerate(story["moments"][1:], start=1):
-                moment["caption"] = run.summarise_step(number)
-        return story
+
+def build_story(model: AnyModel, verdict: Verdict) -> TraceData | None:
+    """Return the player's data for the first counterexample, if that is a behaviour."""
+    found = next((v.counterexample for v in violations_of(verdict)), None)
+    if found is None or found.behaviour is None:
+        return None
+    protocol = model.protocol if isinstance(model, Model) else None
+    story = build_trace_data(headline(verdict), found.behaviour, protocol, found.claim)
+    if isinstance(model, Model) and found.behaviour.is_of_nodes:
+        from .node_counterexample import study_counterexample  # noqa: PLC0415  # only for node code
+        from .player.node_story import add_node_run  # noqa: PLC0415  # likewise
+
+        add_node_run(story, study_counterexample(found, model))
+    elif (cause := find_cause(found.behaviour, model)) and cause.step is not None:
+        story["cause"] = {"step": cause.step, "text": cause.describe()}
+    return story
 
 
 def pair_with_origin(model: AnyModel) -> FoundModel | DiscoveredTlaModel:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import textwrap
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import Any
@@ -14,6 +13,7 @@ from .node_steps import HANDLERS, format_cluster_element
 from .node_values import declared_type, format_fields, format_value
 from .phrases import join_names
 from .state_diff import differences
+from .terminal import wrap_words as wrap
 from .value_formatting import is_record, record_fields, render, sort_values
 
 __all__ = ["RoundPanels", "join_names", "wrap"]
@@ -27,13 +27,6 @@ MOST_OMISSIONS = 8
 COLLECTIONS = (set, frozenset, dict, Map, Set)
 WITHOUT_DETAIL = ("tick", "lose", "duplicate")
 """The line of such a step says all that it changes."""
-
-
-def wrap(text: str, first: str, rest: str, width: int) -> list[str]:
-    """Wrap a text at its spaces, with one indent for the first line and another for the rest."""
-    options: dict[str, Any] = {"break_long_words": False, "break_on_hyphens": False}
-    room = max(width, len(rest) + 20)
-    return textwrap.wrap(text, room, initial_indent=first, subsequent_indent=rest, **options)
 
 
 class RoundPanels:

@@ -7,7 +7,6 @@ and vacuous properties, and the size of the search are never left out.
 from __future__ import annotations
 
 import sys
-import textwrap
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
@@ -26,6 +25,7 @@ from .instance_bounds import name_protocol
 from .pass_summary import summarise_pass
 from .phrases import pluralise
 from .progress import format_duration
+from .terminal import wrap_words
 from .verdict import (
     AssumptionFalse,
     DeadAction,
@@ -250,16 +250,25 @@ def format_full_report(
         lines += wrap_text(summary, INDENT, width)
     if advice:
         lines.append(f"{INDENT}next: {advice}")
-    if not details and has_run_of_nodes(outcome.verdict):
-        from .node_counterexample import describe_cause  # noqa: PLC0415  # only for node code
-
-        assert not isinstance(result.found, DiscoveredTlaModel)
-        first = next(
-            x.counterexample for x in violations_of(outcome.verdict) if x.counterexample.behaviour
-        )
-        cause = f"cause: {describe_cause(first, result.found.model)}"
-        lines += wrap_with_hanging_indent(cause, INDENT, INDENT * 2, width)
+    if cause := _describe_cause(result, details=details):
+        lines += wrap_with_hanging_indent(f"cause: {cause}", INDENT, INDENT * 2, width)
     return lines
+
+
+def _describe_cause(result: ModelResult, *, details: bool) -> str:
+    """The short report of node code repeats the symptom if no change of a variant explains it."""
+    assert result.outcome is not None
+    runs = (x.counterexample for x in violations_of(result.outcome.verdict))
+    first = next((x for x in runs if x.behaviour), None)
+    if first is None or isinstance(result.found, DiscoveredTlaModel):
+        return ""
+    from .cause import find_cause  # noqa: PLC0415  # only for a counterexample in Python
+    from .node_counterexample import describe_cause  # noqa: PLC0415  # likewise
+
+    if not details and has_run_of_nodes(result.outcome.verdict):
+        return describe_cause(first, result.found.model)
+    cause = find_cause(first.behaviour, result.found.model)
+    return "" if cause is None else cause.describe()
 
 
 def summarise_results(results: Sequence[ModelResult]) -> str:
@@ -428,14 +437,7 @@ def wrap_text(text: str, indent: str, width: int) -> list[str]:
 
 def wrap_with_hanging_indent(text: str, first: str, rest: str, width: int) -> list[str]:
     """Wrap a text with a different indent for its first line."""
-    return textwrap.wrap(
-        text,
-        max(width, len(rest) + 20),
-        initial_indent=first,
-        subsequent_indent=rest,
-        break_long_words=False,
-        break_on_hyphens=False,
-    )
+    return wrap_words(text, first, rest, width)
 
 
 def format_checked_properties(evidence: Evidence) -> list[str]:

@@ -8,9 +8,11 @@ from collections.abc import Iterable, Iterator, Sequence
 import msgspec
 
 from .ansi_colours import Colouriser
+from .cause import Cause
 from .cost_table import Costs, format_cost_table
 from .json_output import violations_of
 from .phrases import describe_trace_length, pluralise
+from .terminal import width, wrap_note
 from .text_report import align_columns
 from .verdict import AssumptionFalse, ExitCode, Verdict, exit_code_of_kind, worst_exit_code
 
@@ -94,6 +96,9 @@ class DistinguishingRun(msgspec.Struct, frozen=True, kw_only=True):
     text: list[str] = msgspec.field(default_factory=list)
     cross_checked: int = 0
     """The states on which a native search for the run was compared with plain Python."""
+    rounds: list[str] = msgspec.field(default_factory=list)
+    """The shorter text of a run of node code."""
+    cause: Cause | None = None
 
     def __str__(self) -> str:
         if self.found:
@@ -185,6 +190,8 @@ class Comparison(msgspec.Struct, kw_only=True):
     costs: list[Costs] = msgspec.field(default_factory=list)
     """Of node code: the base and the variant, for each number of nodes."""
     interrupted: bool = False
+    changes: list[str] = msgspec.field(default_factory=list)
+    """A sentence for each node class of the variant, with the methods that it changes."""
 
     @property
     def code(self) -> ExitCode:
@@ -201,6 +208,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         changes = self._changed_properties()
         yield from self._verdict(changes, paint)
         yield f"  {self.mine} beside {self.base}"
+        yield from (x for change in self.changes for x in wrap_note(change, "  ", width()))
         if self.unfinished:
             when = "before the interruption" if self.interrupted else "within the time limit"
             yield f"Not compared {when}: {'; '.join(self.unfinished)}."
@@ -214,8 +222,12 @@ class Comparison(msgspec.Struct, kw_only=True):
         head = ("properties", self.base, self.mine, "instance")
         for part in (
             align_columns([head, *changes]) if changes else (),
-            self._describe_trace_inclusion(self.mine, self.base, gained, paint, with_run=True),
-            self._describe_trace_inclusion(self.base, self.mine, lost, paint, with_run=shows_lost),
+            self._describe_trace_inclusion(
+                self.mine, self.base, gained, paint, with_run=True, details=details
+            ),
+            self._describe_trace_inclusion(
+                self.base, self.mine, lost, paint, with_run=shows_lost, details=details
+            ),
             format_cost_table(self.costs, ("base", "variant")),
             self._state_count_table(),
             self._action_coverage_table() if details else (),
@@ -255,6 +267,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         paint: Colouriser,
         *,
         with_run: bool,
+        details: bool,
     ) -> Iterator[str]:
         if runs := [run for run in found if run.found]:
             run = min(runs, key=lambda run: run.steps)
@@ -262,7 +275,8 @@ class Comparison(msgspec.Struct, kw_only=True):
             yield f"{one} does not refine {other} (instance {found.index(run) + 1})."
             end = ":" if with_run else "; --details shows how."
             yield paint("bad", f"{one} does what {other} forbids, {when}{end}")
-            yield from run.text if with_run else ()
+            if with_run:
+                yield from run.text if details else run.rounds or run.text
         elif cut := [run.steps for run in found if not run.complete]:
             within = pluralise(min(cut), "step")
             yield f"{one} does nothing that {other} forbids within {within}; --time looks further."

@@ -232,6 +232,7 @@ def entry_to_json(entry: ReportEntry) -> dict[str, object]:
         "verdict": entry.headline,
         "warnings": entry.warnings,
         "place": f"{entry.at.file}:{entry.at.line}:{entry.at.column}",
+        "cause": entry.cause,
         "report": entry.text,
         "cached": entry.known,
         "seconds": entry.seconds,

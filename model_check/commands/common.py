@@ -12,8 +12,8 @@ from ...spec.lang.errors import (
 )
 from ..answers.errors import error_message_and_exit_code
 from ..answers.phrases import pluralise
-from ..answers.terminal import width
-from ..answers.text_report import format_warning, wrap_with_hanging_indent
+from ..answers.terminal import fit_to_terminal
+from ..answers.text_report import format_warning
 from ..answers.verdict import (
     ExitCode,
 )
@@ -42,7 +42,7 @@ def echo_lines(lines: Sequence[str] | str) -> None:
 def print_warnings(warnings: Iterable[UnusedCodeWarning]) -> None:
     """Print warnings on stderr."""
     for warning in warnings:
-        click.echo("\n".join(format_warning(warning)), err=True)
+        echo_wrapped(format_warning(warning), err=True)
 
 
 def print_count_of_warnings(code: int, count: int) -> None:
@@ -75,14 +75,10 @@ def echo_utf8(document: bytes) -> None:
     click.echo(document if hasattr(sys.stdout, "buffer") else document.decode())
 
 
-def echo_wrapped(lines: Iterable[str]) -> None:
+def echo_wrapped(lines: Iterable[str] | str, *, err: bool = False) -> None:
     """Print lines. A terminal would break a long one in the middle of a word, so wrap it first."""
-    for line in "\n".join(lines).split("\n"):
-        if sys.stdout.isatty() and len(click.unstyle(line)) > width():
-            indent = " " * (len(line) - len(line.lstrip()) + 4)
-            echo_lines(wrap_with_hanging_indent(line, "", indent, width()))
-        else:
-            echo_lines(line)
+    text = lines if isinstance(lines, str) else "\n".join(lines)
+    click.echo(fit_to_terminal(text, sys.stderr if err else sys.stdout), err=err)
 
 
 def default_to_project(options: Options, listed: str = "MODELS") -> Options:
@@ -97,6 +93,6 @@ def default_to_project(options: Options, listed: str = "MODELS") -> Options:
 def print_error(error: BallotproofError) -> ExitCode:
     """Print an error on stderr, and return its exit code."""
     text, code = error_message_and_exit_code(error)
-    click.echo(text, err=True)
+    echo_wrapped(text, err=True)
     INVOCATION.errors.append(error)
     return code

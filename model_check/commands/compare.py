@@ -27,7 +27,7 @@ from ..runs.options import Options
 from ..runs.settings import apply_options_to_model
 from .common import (
     echo_json,
-    echo_lines,
+    echo_wrapped,
     print_count_of_skipped_slow,
     print_warnings,
 )
@@ -65,7 +65,7 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     elif options.json:
         echo_json(answer.to_json())
     else:
-        echo_lines(list(answer.text(paint, details=options.details)))
+        echo_wrapped(list(answer.text(paint, details=options.details)))
     return answer.code
 
 

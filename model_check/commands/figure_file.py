@@ -38,7 +38,8 @@ def write_figure(file: str, result: ModelResult) -> bool:
     violations = () if result.outcome is None else violations_of(result.outcome.verdict)
     for counterexample in (x.counterexample for x in violations):
         if counterexample.behaviour is not None and isinstance(model, Model):
-            figure = draw_rounds(study_counterexample(counterexample, model))
+            verdict = f"{counterexample.claim.name} is violated"
+            figure = draw_rounds(study_counterexample(counterexample, model), verdict)
             write_text(path, RENDERERS[path.suffix.lower()](figure))
             return True
     return False

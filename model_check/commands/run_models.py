@@ -81,6 +81,7 @@ from .common import (
     echo_json,
     echo_lines,
     echo_utf8,
+    echo_wrapped,
     print_count_of_skipped_slow,
     print_count_of_warnings,
     print_warnings,
@@ -111,6 +112,7 @@ __all__ = [
     "select_python_models",
 ]
 
+MOST_SUGGESTED = 8
 PATIENCE_S = 3.0
 """A check of one model that takes longer says so when a stage has passed."""
 
@@ -193,6 +195,8 @@ def select_models(
 def run_check(options: Options) -> int:
     """``ballotproof check``."""
     options = _add_real_cores(default_to_project(options))
+    if not (options.targets or options.every_model):
+        _ask_for_own_protocols()
     if options.checkpoint is not None and options.begun_in is None:
         from ..tla.model.module_lookup import folders_in_tla_path  # noqa: PLC0415  # loads the parser
 
@@ -201,6 +205,29 @@ def run_check(options: Options) -> int:
     if options.coverage and options.json:
         print_warnings([UnusedCodeWarning("JSON has no line coverage; leave out --json to see it")])
     return build_check_runner(options).run()
+
+
+def _ask_for_own_protocols() -> None:
+    """Whoever has protocols in this folder means those, and not the shipped ones.
+
+    **Errors** UsageError, which names them.
+    """
+    from ..discovery import specification_files as files  # noqa: PLC0415  # only without a target
+
+    own = [
+        x.name
+        for x in sorted([*Path().glob("*.py"), *Path().glob("*.tla")])
+        if x.is_file() and not files.TEST_FILE.fullmatch(x.stem)
+        if files.is_specification(x)
+        or (x.suffix == ".py" and files.is_protocol_file_without_models(x))
+    ]
+    if own:
+        more = f", and {len(own) - MOST_SUGGESTED} more" if own[MOST_SUGGESTED:] else ""
+        raise UsageError(
+            f"name what to check; this folder has {', '.join(own[:MOST_SUGGESTED])}{more}\n"
+            f"  next: {join_words(['ballotproof', 'check', own[0]])}\n"
+            "  `ballotproof list` names the shipped protocols, and --all checks all of them"
+        )
 
 
 def _add_real_cores(options: Options) -> Options:
@@ -420,7 +447,7 @@ class ModelCommandRunner:
     def print_last_results(self, plans: ModelPlans, *, alone: bool) -> None:
         """Print the results that had to wait for all stages."""
         if not alone and plans.closing_lines:
-            echo_lines(plans.closing_lines)
+            echo_wrapped(plans.closing_lines)
         for result in self.models.results if alone else plans.failures:
             is_last = result is self.models.results[-1]
             is_worse = result.code is plans.code and result.code is not self.models.results[-1].code
@@ -463,7 +490,7 @@ class ModelCommandRunner:
         self.progress.clear()
         if not (alone or self.options.json):
             if lines := [*format_stages([stage])]:
-                echo_lines(lines)
+                echo_wrapped(lines)
         elif stage.status is StageStatus.PASSED and time.monotonic() - self.start_s > PATIENCE_S:
             self.progress.print_notes([f"so far: no bug was found in the stage `{stage.name}`"])
 
@@ -504,7 +531,7 @@ class ModelCommandRunner:
         if options.quiet == alone:  # with --quiet, several models have only their summary
             brief = not (alone or options.details) and self.is_new_run_of_nodes(result)
             line = format_result_line(result, self.paint, bounds=alone, brief=brief)
-            if sys.stdout.isatty():  # a terminal would break it inside a word
+            if sys.stdout.isatty():  # the further parts go below the name
                 line = "\n".join(wrap_with_hanging_indent(line, "", " " * len("FAIL   "), width()))
             echo_lines(line)
         if result.outcome is None or result.same_as is not None:
@@ -527,7 +554,7 @@ class ModelCommandRunner:
         shown = format_full_report(
             result, self.paint, width=width(), marks=marks, details=options.details, advice=advice
         )
-        echo_lines(shown if alone else ["", *shown, ""])
+        echo_wrapped(shown if alone else ["", *shown, ""])
         if options.coverage and not verdict.evidence.remarks.is_translated:
             echo_lines(["", "line coverage is measured only for code that is translated"])
         elif options.coverage:
@@ -549,7 +576,7 @@ class ModelCommandRunner:
         new = [t for t in texts if t.partition("\n\n")[0] not in self._said]
         self._said.update(t.partition("\n\n")[0] for t in new)
         if new:
-            click.echo("\n\n".join(new), err=True)
+            echo_wrapped("\n\n".join(new), err=True)
 
     def print_warnings_once(self, result: ModelResult, verdict: Verdict) -> None:
         """Print the new warnings of a result that takes one line. A shipped model may be small on

@@ -14,7 +14,7 @@ from typing import Any
 
 from ...spec.lang.node import Node, durable_fields
 from ...spec.lang.nodes.description import description_of, is_cluster, is_model_method
-from ..answers.handler_replay import base_of
+from ..answers.variant_change import change_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import statements_in, subexpressions
@@ -119,7 +119,8 @@ def _typeset_cluster(spec: n.Spec, protocol: type[Any]) -> dict[str, list[str]]:
     del rest["Actions"][0]  # `init`
     sections = {x: rest.pop(x) for x in ("Sorts and constants", "Records")}
     for role in description.roles:
-        name, base = _escape_first_paragraph(role.__name__), base_of(role)
+        name, change = _escape_first_paragraph(role.__name__), change_of(role)
+        base = None if change is None else change.bases[0]
         record = next((x for x in spec.records if x.name == role.__name__), None)
         sections[f"State of {name}"] = [
             _typeset_line(f"{x} ∈ {_format_sort(sort)}", "durable" * (x in durable_fields(role)))

@@ -32,7 +32,7 @@ from ..answers.variant_comparison import (
 from ..checking.check import RuntimeErrorWithTrace, check, property_names, raise_if_interrupted
 from ..checking.compare import OtherTypesError, ProtocolComparison, same_instance_for_protocol
 from ..checking.compare_extended import ExtendedComparison
-from ..checking.node_variants import with_nodes_of
+from ..checking.node_variants import has_types_of, with_nodes_of
 from ..checking.trace_inclusion import InclusionResult
 from ..discovery.tla_model import (
     AnyModel,
@@ -48,6 +48,7 @@ from ..support.supervision import is_supervised, tell_supervisor
 from ..support.time_limit import Deadline
 from ..support.worker_pool import run_in_parallel, run_until_deadline
 from .cache_keys import VerdictCacheKeys, open_verdict_cache
+from .inventory.changes import describe_changes
 from .options import Options
 from .plans.stage import CutShort
 from .proving.prove import cross_check_encodings_with_python
@@ -93,6 +94,7 @@ class ComparisonRun:
     ) -> Comparison | Failure:
         """Compare a variant with its base in each of the variant's instances."""
         whole = Comparison(base=base.__name__, mine=models[0].protocol.__name__)
+        whole.changes = [*describe_changes(models[0].protocol)]
         # Files list their large models last; started first, they leave no processor idle.
         tasks: list[tuple[str | None, Task]] = [
             (x.name, partial(compare_protocols_in_instance, base, x, self.options, self.paint))
@@ -253,12 +255,14 @@ def compare_protocols_in_instance(
         }
         there = msgspec.structs.replace(there, claims=there.claims | unknown)
     can_replay = isinstance(pair, ProtocolComparison)
+    gained = build_distinguishing_run(found.gained, theirs if can_replay else None, paint)
+    lost = build_distinguishing_run(found.lost, ours if can_replay else None, paint)
     return InstanceComparison(
         name=model.name,
         base=there,
         mine=here,
-        gained=build_distinguishing_run(found.gained, theirs if can_replay else None, paint),
-        lost=build_distinguishing_run(found.lost, ours if can_replay else None, paint),
+        gained=_add_rounds(gained, found.gained.run, ours, ours, paint),
+        lost=_add_rounds(lost, found.lost.run, theirs, ours, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
         remarked=tuple(
@@ -340,6 +344,25 @@ def build_distinguishing_run(
     text = found.run.text(paint)
     text += explain_rejected_step(other, found.run) if isinstance(other, Model) else ()
     return DistinguishingRun(found=True, complete=True, steps=len(found.run.steps), text=text)
+
+
+def _add_rounds(
+    described: DistinguishingRun,
+    run: Behaviour | None,
+    owner: Model,
+    variant: Model,
+    paint: Colouriser,
+) -> DistinguishingRun:
+    """Add the short form of a run of node code, which the model ``owner`` allows."""
+    if run is None or not (run.is_of_nodes and run.steps):
+        return described
+    from ..answers.distinguishing_runs import format_in_rounds  # noqa: PLC0415  # only for node code
+
+    is_alike = has_types_of(owner, variant)
+    own = with_nodes_of(owner, run) if is_alike else run
+    tried = (variant, with_nodes_of(variant, run)) if is_alike and owner is not variant else None
+    lines, cause = format_in_rounds(own, owner, paint, tried, is_variants=owner is variant)
+    return msgspec.structs.replace(described, rounds=lines, cause=cause)
 
 
 def explain_rejected_step(other: Model, run: Behaviour) -> Iterator[str]:

@@ -20,10 +20,10 @@ from ..answers.text_report import ModelResult, format_warning
 from ..answers.verdict import ExitCode, Holds, TimeLimitError, violations_of, worst_exit_code
 from ..explore.search import Report, SearchProgress
 from ..explore.system import UntestedChange
-from ..support.stage_status import showing_stages
+from ..support.stage_status import CommandProgress, showing_stages
 from .models import ModelRun, is_shipped_model
 from .options import Options
-from .plans.check import CHECK, CONTRACT, MODELS_ONLY, SAMPLING, STAGES, WRITTEN
+from .plans.check import CHECK, CONTRACT, MODELS_ONLY, SAMPLING, STAGES, USUAL_SHARE, WRITTEN
 from .plans.judge import Inventory, Judgement, describe_stage, judge
 from .plans.runner import Runner
 from .plans.stage import CutShort, Established, NotApplicable, Passed, Record
@@ -77,6 +77,7 @@ class ModelPlans:
         """The stages that did not run, and the warnings of all."""
         self._runs: list[tuple[WrittenModels, Subject | None, Runner]] = []
         self._workers = ExitStack()
+        self._progress, self._plans_with_stages = CommandProgress(), 0
 
     def group(self, found: Sequence[Any]) -> list[list[Any]]:
         """Return the models of each plan, in the order in which they are checked."""
@@ -99,8 +100,12 @@ class ModelPlans:
         """``check`` gets each written model with its search, which it has to call. All written
         models come before the larger searches, so that a time limit goes to them first."""
         found = [*map(self._complete, found)]
+        groups = self.group(found)
+        self._plans_with_stages = sum(self._key_of(x[0]) is not None for x in groups)
         with self._workers:
-            for group in self.group(found):
+            if self._plans_with_stages:
+                self._workers.enter_context(self._progress.counting())
+            for group in groups:
                 if not (self._is_stopped or skips(group[0])):
                     self._start(group, check).run(through=WRITTEN)
             for *_, runner in self._runs:
@@ -147,13 +152,23 @@ class ModelPlans:
             run = partial(self.models.check_model, found, subject=subject, is_refuted=is_refuted)
             return check(found, run)
 
+        def begin(stage: str) -> None:
+            share = USUAL_SHARE.get(stage, 0) / self._plans_with_stages if subject else 0
+            self._progress.begin(stage, share)
+
+        def end(record: Record) -> None:
+            if not isinstance(record.outcome, NotApplicable):
+                self._progress.end()
+            self.on_stage_end(record)
+
         written = subject or WrittenModels(group)
         written.search = search
         runner = Runner(
             [x for x in CHECK if not (x.is_early and options.resume)] if subject else MODELS_ONLY,
             written,
             self.models.deadline,
-            on_end=self.on_stage_end,
+            on_start=begin,
+            on_end=end,
         )
         if subject is not None:
             subject.give_short_turn = partial(self.models.give_short_turn, subject)

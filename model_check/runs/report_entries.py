@@ -12,11 +12,11 @@ from msgspec.structs import replace as changed
 from ...spec.lang.errors import BallotproofError, Span, SpecError, UsageError, shown_path
 from ...spec.lang.source import span_of
 from ..answers.ansi_colours import PLAIN
+from ..answers.cause import Cause, find_cause
 from ..answers.ci_reports import ReportEntry, SourceLocation
 from ..answers.counterexample import Step
 from ..answers.errors import error_message_and_exit_code
 from ..answers.json_output import violations_of
-from ..answers.node_run import NodeRun
 from ..answers.node_steps import find_handler
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
@@ -137,18 +137,18 @@ def _check_python_model_as_entry(
     taken: tuple[Step, ...] = () if run is None else run.steps
     steps = tuple((step.call(), locate_method(step.action)) for step in taken)
     entry = changed(entry, rule=broken[0].name, at=locate_method(broken[0].name), steps=steps)
-    return _locate_at_change(entry, NodeRun(run, model)) if run and run.is_of_nodes else entry
+    cause = find_cause(run, model)
+    return entry if cause is None else _locate_at_change(entry, cause)
 
 
-def _locate_at_change(entry: ReportEntry, run: NodeRun) -> ReportEntry:
-    """Move an entry to the last line of the project in which a variant departs from its base."""
+def _locate_at_change(entry: ReportEntry, cause: Cause) -> ReportEntry:
+    """Move an entry to the line of the decisive step, if that is in the project."""
     nowhere = SourceLocation(entry.at.file, line=0)
-    for step, departures in reversed([*enumerate(run.departures)]):
-        for x in departures:  # a helper comes before the method that calls it
-            at = _span_to_project_location(Span(x.file, x.line, 0, x.line + 1, 0), nowhere)
-            if at is not nowhere:
-                return changed(entry, at=at, cause=f"in step {step}, {x.subject} {x.difference}")
-    return entry
+    span = Span(cause.file, cause.line, 0, cause.line + 1, 0)
+    at = nowhere if cause.step is None else _span_to_project_location(span, nowhere)
+    if at is nowhere:
+        return entry
+    return changed(entry, at=at, cause=cause.describe_step(with_place=False))
 
 
 def _check_tla_module_as_entry(

@@ -321,6 +321,8 @@ class _SpecificationTestItem(pytest.Item):
                 pytest.skip(escape_commands("; ".join(entry.warnings)))
         self.user_properties += [("exit_code", int(entry.code)), ("verdict", entry.headline)]
         self.user_properties += [("warning", x) for x in entry.warnings]
+        if entry.cause:
+            self.user_properties += [("cause", f"{entry.at.file}:{entry.at.line}: {entry.cause}")]
         if entry.code:
             raise CheckFailed(escape_commands(entry.text))
         for warning in (

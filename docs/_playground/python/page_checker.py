@@ -22,7 +22,7 @@ from printed_steps import NoSuchStep, taken
 import ballotproof
 from ballotproof.model_check.answers.player import TraceData, build_trace_data
 from ballotproof.model_check.answers.replay import replay
-from ballotproof.model_check.answers.result import Result
+from ballotproof.model_check.answers.result import Result, build_story
 from ballotproof.model_check.answers.text_report import format_warnings
 from ballotproof.model_check.answers.verdict import Unknown, Verdict, headline, violations_of
 from ballotproof.model_check.answers.violation_explanation import describe_violated_property
@@ -328,7 +328,7 @@ def _shorten_paths(answer: Answer) -> None:
 
 
 def _describe_verdict(result: Result, model: Model, path: Path) -> Answer:
-    verdict, found = result.verdict, result.counterexample
+    verdict = result.verdict
     answer: Answer = {
         "status": "violated",
         "headline": headline(verdict),
@@ -344,9 +344,8 @@ def _describe_verdict(result: Result, model: Model, path: Path) -> Answer:
         answer["status"] = "holds" if verdict and not verdict.evidence.cut_off else "unknown"
     if verdict and isinstance(model, GradedModel):
         answer["status"] = "passed"
-    if found is not None and found.behaviour is not None:
-        title = headline(verdict)
-        answer["trace"] = build_trace_data(title, found.behaviour, model.protocol, found.claim)
+    if (story := build_story(model, verdict)) is not None:
+        answer["trace"] = story
     return answer
 
 

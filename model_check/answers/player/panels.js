@@ -106,14 +106,24 @@ function Invitation({ story, note, start }) {
       h("summary", {}, WORDS.initialFields), h(Lines, { lines: initial.state, before: initial, logs: logPlaces(story) })));
 }
 
-/** The text of the action. Lines that write a field that has just changed are lit.
- * @param {{rule: Rule, changed: string[]}} given */
-function RuleText({ rule, changed }) {
+/** The lines that must have run, since each is the only one that writes a field which has just
+ * changed, or writes it outside any branch. @param {string[]} lines @param {string[]} changed */
+function certainWrites(lines, changed) {
   const fields = changed.map((place) => place.split("[")[0]);
+  const written = lines.map((line) =>
+    /^\s*self\.(\w+)(?:(?:\[.*\])? [-+|&]?= |\.(?:add|send|remove|discard)\()/.exec(line)?.[1] ?? "");
+  const isStraight = !lines.some((line) => /^\s*(return\b|# called by)/.test(line));
+  return lines.flatMap((line, i) => {
+    const isOnly = written.filter((field) => field === written[i]).length === 1;
+    return fields.includes(written[i]) && (isOnly || (isStraight && /^ {4}\S/.test(line))) ? [i] : [];
+  });
+}
+
+/** The code of a step. The lines that `ran` are lit; if they are not known, those that wrote a field.
+ * @param {{rule: Rule, changed: string[], ran?: number[]}} given */
+function RuleText({ rule, changed, ran }) {
+  const lines = rule.text.split("\n"), lit = ran ?? certainWrites(lines, changed);
   return h("div", { class: "rule" },
-    h("small", {}, `${WORDS.rule} · ${rule.place}`),
-    h("pre", {}, rule.text.split("\n").map((line) => {
-      const written = /^\s*self\.(\w+)(?:(?:\[.*\])? [-+|&]?= |\.(?:add|send|remove|discard)\()/.exec(line);
-      return h(written && fields.includes(written[1]) ? "mark" : "span", {}, `${line}\n`);
-    })));
+    h("small", {}, `${ran ? WORDS.ran : WORDS.rule} · ${rule.place}`),
+    h("pre", {}, lines.map((line, i) => h(lit.includes(i) ? "mark" : "span", {}, `${line}\n`))));
 }

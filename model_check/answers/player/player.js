@@ -54,10 +54,10 @@ class Run extends HTMLElement {
     this.story = /** @type {Story} */ (data);
   }
 
-  /** A counterexample opens at its violation, unless the page tells it step by step. */
+  /** A counterexample opens at its decisive step or its violation, unless the page tells it step by step. */
   get opening() {
     const isTold = [...this.notes.keys()].some((step) => step < this.last);
-    return this.story.good || isTold || !this.story.end.length ? 0 : this.last;
+    return this.story.good || isTold || !this.story.end.length ? 0 : (this.story.cause?.step ?? this.last);
   }
 
   get last() {
@@ -128,7 +128,7 @@ class Run extends HTMLElement {
   // -------------------------------------------------------------------------------- showing
   /** @param {number} to */
   show(to) {
-    const { story, last, down, complete, notes } = this, { moments } = story;
+    const { story, last, down, complete, notes } = this, { moments, cause } = story;
     const at = Math.max(0, Math.min(last, to)), moving = at === this.at + 1;
     this.at = at;
     const rule = story.rules[moments[at].rule ?? moments[at].action], [verdict, ...reasons] = this.verdict();
@@ -149,10 +149,15 @@ class Run extends HTMLElement {
         button(WORDS.back, () => this.go(at - 1), at > 0),
         button(WORDS.next, () => this.go(at + 1), at < last, "onward"),
         this.control(),
-        h("input", { type: "range", min: 0, max: last, value: at, "aria-label": WORDS.step, onInput })),
+        h("span", { class: "slider" },
+          h("input", { type: "range", min: 0, max: last, value: at, "aria-label": WORDS.step, onInput }),
+          cause && h("span", { class: "decisive", style: `--share: ${cause.step / last}`, "aria-hidden": true }, "▲"))),
+      cause && h("p", { class: "cause" },
+        button(WORDS.decisive(cause.step), () => this.go(cause.step), at !== cause.step),
+        at < last && button(story.end[0], () => this.go(last))),
       h("p", { class: "now", "aria-live": "polite", "aria-atomic": true },
         h("small", {}, WORDS.position(at, last)), h("b", {}, at ? moments[at].call : WORDS.initial),
-        at > 0 && h(Explanation, { notes, at, last, rule, caption: moments[at].caption })),
+        at > 0 && h(Explanation, { notes, at, last, rule, caption: moments[at].caption ?? (at === cause?.step ? cause.text : undefined) })),
       h("div", { class: complete ? "stage recorded" : "stage" },
         complete && status,
         h("div", { class: "drawing" },
@@ -166,7 +171,7 @@ class Run extends HTMLElement {
         complete && at === 0 && last > 0
           ? h(Invitation, { story, note: notes.get(0), start })
           : h(State, { story, at, complete }),
-        rule && h(RuleText, { rule, changed: changes(moments[at - 1], moments[at]) })),
+        rule && h(RuleText, { rule, ran: moments[at].ran, changed: changes(moments[at - 1], moments[at]) })),
       story.explore && h(Branch, { command: story.explore, moments: moments.slice(0, at + 1) }),
       last > 0 && h("details", { class: "steps" }, h("summary", {}, WORDS.steps),
         h("ol", {}, moments.slice(1).map(({ call }, i) =>

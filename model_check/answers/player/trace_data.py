@@ -45,7 +45,7 @@ from ..value_formatting import (
 )
 from .dispatch import find_message_handler
 
-__all__ = ["TraceData", "build_trace_data"]
+__all__ = ["TraceData", "build_trace_data", "format_file"]
 
 
 class MessageData(TypedDict):
@@ -85,6 +85,8 @@ class StateWithIncomingStep(StepData, StateData):
     """What happens in this step. It takes the place of the summary of the action."""
     rule: NotRequired[str]
     """The key in ``rules`` of the code that acts in this step, if that is not the action's name."""
+    ran: NotRequired[list[int]]
+    """The lines of that code that ran, counted from 0, if they are known."""
 
 
 class ActionSource(TypedDict):
@@ -106,6 +108,13 @@ class ProtocolData(TypedDict):
     rules: dict[str, ActionSource]
 
 
+class CauseData(TypedDict):
+    """The step in which a variant's change is decisive, and what happens there."""
+
+    step: int
+    text: str
+
+
 class TraceData(ProtocolData):
     """Everything that the player shows of one behaviour."""
 
@@ -113,6 +122,7 @@ class TraceData(ProtocolData):
     end: list[str]
     good: bool
     """Whether the behaviour ends in a desired state."""
+    cause: NotRequired[CauseData]
     explore: NotRequired[str]
     """The command that explores the same instance."""
 
@@ -339,8 +349,12 @@ def _find_handler_source(
 
 
 def _format_place(method: Any) -> str:
+    return format_file(str(span_of(method)))
+
+
+def format_file(file: str) -> str:
     """Name a shipped file as the repository does, since a page is read on other machines."""
-    return str(span_of(method)).removeprefix(f"{Path(__file__).resolve().parents[3]}{os.sep}")
+    return file.removeprefix(f"{Path(__file__).resolve().parents[3]}{os.sep}")
 
 
 def _action_source_with_overridden_helpers(protocol: type[Any], action: str) -> str:

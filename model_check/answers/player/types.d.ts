@@ -33,6 +33,7 @@ interface Scene {
 
 interface Moment extends Happening, Scene {
   caption?: string;
+  ran?: number[];
 }
 
 interface Rule {
@@ -52,6 +53,7 @@ interface Story extends Cast {
   moments: Moment[];
   end: string[];
   good: boolean;
+  cause?: { step: number; text: string };
   explore?: string;
 }
 

@@ -21,7 +21,7 @@ from pygls.uris import to_fs_path
 
 from .... import __version__
 from ....spec.lang.classes import dataclass
-from ...answers.ci_reports import ERRORS, ReportEntry, SourceLocation
+from ...answers.ci_reports import ERRORS, ReportEntry, SourceLocation, merge_by_cause
 from ...discovery.specification_files import has_lemmas, has_models, is_protocol_file_without_models
 
 __all__ = ["serve"]
@@ -139,10 +139,11 @@ class Server(LanguageServer):
         found = []
         if (document := self.documents.get(uri)) is not None:
             found = [self.make_diagnostic(e, document.file, 1) for e in document.mistakes]
+            failed = [*merge_by_cause(e for e in document.verdicts.values() if e.code)]
             found += [
                 self.make_diagnostic(e, document.file, document.subjects[number].at.line)
                 for number, e in document.verdicts.items()
-                if e.code
+                if any(e is x for x in failed)
             ]
         self.text_document_publish_diagnostics(lsp.PublishDiagnosticsParams(uri, found))
         workspace = self.client_capabilities.workspace
@@ -159,7 +160,8 @@ class Server(LanguageServer):
             at = SourceLocation(str(file), otherwise)
         return lsp.Diagnostic(
             range=self.to_lsp_location(at).range,
-            message=entry.headline + f"\n\n{entry.text}" * (entry.code not in ERRORS),
+            message="; ".join(filter(None, (entry.headline, entry.cause)))
+            + f"\n\n{entry.text}" * (entry.code not in ERRORS),
             severity=lsp.DiagnosticSeverity.Error,
             code=entry.rule,
             source="ballotproof",

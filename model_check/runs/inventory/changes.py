@@ -19,21 +19,22 @@ from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.nodes.misplaced import NODE_SETTINGS
 from ....spec.lang.source import annotated_names, method_ast
 from ...answers.phrases import join_names
+from ...answers.variant_change import change_of, describe_difference
 from ...explore.system import UntestedChange, UnusedCodeWarning
 from .items import SAFETY, Items, list_properties, place_of
 
 __all__ = ["describe_changes", "list_idle_variants", "list_properties_of_bases"]
-
-MOST_NAMED = 5
 
 
 def describe_changes(protocol: type[Any]) -> Iterator[str]:
     """Yield a sentence for each variant that a cluster runs, unless it only combines others."""
     for role, base in _list_variants(protocol):
         if names := _list_changes(role, base):
-            rest = [f"{len(names) - MOST_NAMED + 1} more"] if names[MOST_NAMED:] else []
-            listed = join_names([*names[: MOST_NAMED - len(rest)], *rest])
-            yield f"{role.__name__} differs from {base.__name__} in {listed}."
+            yield describe_difference(role.__name__, base.__name__, names)
+    for role in filter(is_users, roles_of(protocol)):
+        if len([*filter(is_node_class, role.__bases__)]) > 1 and (change := change_of(role)):
+            if names := change.list_changed_names():
+                yield describe_difference(role.__name__, change.base_name, names)
 
 
 def list_idle_variants(protocol: type[Any]) -> Items:

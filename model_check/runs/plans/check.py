@@ -16,6 +16,16 @@ STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS, CONTRACT = (
 )  # fmt: skip
 """The stages that reports name; the last only for a protocol with a contract."""
 
+USUAL_SHARE = {
+    SAMPLING: 0.35,
+    RECOVERY: 0.07,
+    CONTRACT: 0.17,
+    PROGRESS: 0.09,
+    WRITTEN: 0.12,
+    LARGER: 0.2,
+}
+"""The part of the time that each stage takes for a correct variant of Raft."""
+
 LEAST_SHARED_S = 10.0
 """A shorter time limit goes to the written models first."""
 

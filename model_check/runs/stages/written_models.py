@@ -9,6 +9,7 @@ from ...answers.text_report import ModelResult
 from ...answers.verdict import ExitCode, violations_of, worst_exit_code
 from ...checking.check import RuntimeErrorWithTrace
 from ...explore.property_checks import PropertyKind
+from ...support.stage_status import advance_stage
 from ..plans.stage import CutShort, Established, Open, Outcome, Refuted, Turn
 
 UNDECIDED = ExitCode.LIMIT, ExitCode.INCONCLUSIVE
@@ -43,6 +44,7 @@ def run(subject: WrittenModels, turn: Turn) -> Outcome:
     code = ExitCode.HOLDS
     for found in subject.written:
         subject.results.append(result := subject.search(found, is_refuted))
+        advance_stage(len(subject.results) / len(subject.written))
         if result.code is ExitCode.INTERRUPTED:
             return CutShort(is_interrupt=True)
         code = worst_exit_code([code, result.code])

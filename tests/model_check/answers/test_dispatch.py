@@ -55,5 +55,5 @@ def test_a_page_quotes_the_handler_with_the_method_that_the_variant_has_changed(
     step = next(x for x in story["moments"] if "RequestVote" in x["call"])
     rule = story["rules"][step["rule"]]
     quoted = re.findall(r"(?m)^def (\w+)", rule["text"])
-    assert quoted == ["on_request_vote", "is_up_to_date", "on_message"]
-    assert re.fullmatch(r"spec.nodes.raft\.py:\d+:\d+", rule["place"])
+    assert quoted == ["is_up_to_date", "on_message", "enter_term", "on_request_vote"]
+    assert re.fullmatch(r"spec.broken.node_raft_no_up_to_date_check\.py:\d+", rule["place"])

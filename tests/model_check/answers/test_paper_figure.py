@@ -40,7 +40,7 @@ def test_the_svg_has_the_logs_and_the_changed_method(tmp_path):
     texts = [x.text for x in root if x.text]
     assert float(root.get("width").removesuffix("pt")) <= COLUMN
     assert {"1 c1", "2 c1", "current_term", "log"} <= {*texts}
-    assert any(x.endswith("is_up_to_date differs") for x in texts)
+    assert "is_up_to_date returns True; Raft returns False" in " ".join(texts)
 
 
 @pytest.mark.slow
@@ -136,3 +136,25 @@ def test_the_latex_of_node_code_has_symbols_for_signs_and_greek_letters(tmp_path
     (text,) = (x.read_text("utf-8") for x in tmp_path.glob("*.tex"))
     assert text.isascii()
     assert all(x in text for x in (r"\tau", r"\lambda", r"\bot"))
+
+
+RIVALS = """
+from ballotproof import Model
+from ballotproof.spec.nodes.raft import Command, Id, Raft
+
+class Alone(Raft):
+    def is_election_quorum(self, servers: frozenset[Id]) -> bool:
+        return True
+
+MODELS = [Model(name="m", protocol=Alone, sizes={Id: 2, Command: 2},
+                constants={"max_term": 1, "max_log": 1}, properties=["state_machine_safety"])]
+"""
+
+
+def test_a_figure_shows_both_leaders_and_their_conflicting_entries(tmp_path):
+    (tmp_path / "rivals.py").write_text(RIVALS, "utf-8")
+    assert run_here(["check", "rivals.py", "--no-grow", "--figure", "run.svg"], tmp_path)[0] == 12
+    boxes = [x.attrib for x in ElementTree.parse(tmp_path / "run.svg").getroot() if x.get("stroke")]
+    leaders = [(x["x"], float(x["y"])) for x in boxes if x["fill"] == "#FFFFFF"]
+    assert any((x, y + 12) in leaders for x, y in leaders)  # in adjacent rows of one panel
+    assert len({x["fill"] for x in boxes if x["stroke"] != "#000000"}) == 2

@@ -8,12 +8,14 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof import verify
+from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.explore.search import SearchProgress
 from ballotproof.model_check.rounds.campaign import Campaign, ShardResult
 from ballotproof.model_check.runs import budgets, models
 from ballotproof.model_check.runs.variant_checks.long_searches import LongSearchNotice
+from ballotproof.model_check.support.stage_status import share_of_command
 from ballotproof.spec.nodes import raft
 
 COUNTERS = """
@@ -178,3 +180,20 @@ def test_a_short_turn_gives_the_result_of_an_ordinary_search(shards):
     )
     names = "verdict", "states", "transitions", "search", "violations", "exit_code"
     assert [early["models"][0][x] for x in names] == [plain["models"][0][x] for x in names]
+
+
+def test_one_share_covers_all_stages_and_never_falls(monkeypatch):
+    shown = []
+    monkeypatch.setattr(
+        Progress, "report_lazy_text_if_due", lambda _, x: shown.append((share_of_command(), x()))
+    )
+    run("check", write(RAFT.format(rule=SAFE, nodes=2, terms=1, expect="None")))
+    shares = [x for x, _ in shown]
+    assert (shares == sorted(shares), shares[0], shares[-1] > 0.35) == (True, 0, True)
+    assert {"sampling", "contract"} <= {x for _, x in shown}
+
+
+def test_without_a_target_the_protocols_of_the_folder_are_named():
+    file = counters()
+    result = run("check")
+    assert (result.exit_code, f"next: ballotproof check {file}" in result.stderr) == (64, True)
