@@ -19,7 +19,7 @@ def run(subject: Subject, turn: Turn) -> Outcome:
         subject.early_violation = subject.give_short_turn(turn.deadline)
         return subject.early_violation is not None
 
-    outcome = subject.growth.sample(turn, stops_early=give_short_turn)
+    outcome = subject.growth.sample(turn, give_short_turn)
     return (
         NotApplicable("a written model has failed")
         if subject.early_violation is not None
