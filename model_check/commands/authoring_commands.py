@@ -43,13 +43,24 @@ from .main_command import main
     multiple=True,
     help="A method to change; may be repeated. [default: the first]",
 )
+@click.option(
+    "--feature",
+    metavar="NAME",
+    multiple=True,
+    help="A feature of Raft to inherit, such as pre_vote or read_index; may be repeated.",
+)
 @click.option("--node", is_flag=True, help="Create node code, which can also be run.")
 @click.option(
     "--lab", type=click.Choice(["paxos", "raft"]), help="Create a skeleton that `check` grades."
 )
 @DEBUG
 def new(
-    name: str, base: str | None, change: tuple[str, ...], node: bool, lab: str | None = None
+    name: str,
+    base: str | None,
+    change: tuple[str, ...],
+    node: bool,
+    lab: str | None = None,
+    feature: tuple[str, ...] = (),
 ) -> int:
     """Write NAME.py and test_NAME.py: a small starter protocol, or a variant of BASE with a copy
     of some methods for you to change.
@@ -60,11 +71,12 @@ def new(
       ballotproof new my_vote --node
       ballotproof new solution --lab raft
       ballotproof new my_raft --base nodes.raft --change may_commit
+      ballotproof new my_raft --feature pre_vote --feature read_index
       ballotproof new my_paxos --base paxos.single_decree --change accept
     """
     from .new import run_new  # noqa: PLC0415  # keeps --help quick
 
-    return run_new(name, base, change, node=node, lab=lab)
+    return run_new(name, base, change, node=node, lab=lab, features=feature)
 
 
 @main.command(short_help="Show how a variant differs from its base protocol.")

@@ -198,6 +198,7 @@ def run_new(
     *,
     node: bool = False,
     lab: str | None = None,
+    features: Sequence[str] = (),
 ) -> int:
     """Write ``NAME.py`` and ``test_NAME.py`` and say what to do next. NAME may have a folder."""
     changes = [*dict.fromkeys([change] if isinstance(change, str) else change or ())]
@@ -216,6 +217,25 @@ def run_new(
     test = TEST.format(protocol=own, module=module)
     file, test_file = folder / f"{module}.py", folder / f"test_{module}.py"
     target, test_target = quote_word(str(file)), quote_word(str(test_file))
+    if features:
+        if node or lab is not None:
+            raise UsageError("--feature writes a variant of Raft; leave out --node and --lab")
+        from .new_features import generate_combination  # noqa: PLC0415  # loads the features
+
+        extended = (
+            None if base is None else next(iter(roles_of(resolve_base_protocol(base))), object)
+        )
+        source, methods = generate_combination(own, features, extended, changes)
+        write_new_files({file: source, test_file: SHORT_TEST.format(node=own, module=module)})
+        click.echo(
+            f"{file} and {test_file} are written.\n\n"
+            f"  ballotproof check {target}            explore it\n"
+            f"  ballotproof compare {target}          what the features cost\n"
+            f"  ballotproof run {target} --nodes 3    three processes\n"
+            f"  pytest {test_target}                  the check as a test\n\n"
+            f"Methods (--change), beside those of Raft: {', '.join(methods)}"
+        )
+        return 0
     if lab is not None:
         if node or base is not None or changes:
             raise UsageError("--lab writes a skeleton; leave out --node, --base and --change")

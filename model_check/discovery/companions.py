@@ -16,9 +16,11 @@ from typing import Any, NamedTuple
 
 from ...spec.lang.errors import UsageError, shown_path
 from .copied_bases import rebind_to_copy
-from .importing import import_with_diagnostics
+from .importing import SPEC, import_with_diagnostics
 
-__all__ = ["Companions", "companions_of", "load_companion"]
+__all__ = ["Companions", "companions_of", "is_feature", "load_companion"]
+
+FEATURES = f"{SPEC}.nodes.features."
 
 
 class Companions(NamedTuple):
@@ -31,6 +33,7 @@ class Companions(NamedTuple):
     only_if_named: bool | None = None  # a class without models is no part of its file's check
     inferred: str | None = None  # a saved proof of a log, from which those of variants start
     intermediate: str | None = None  # `module::Subclass`, whose invariants show near misses
+    promise: str | None = None  # of a node class: `module::function`, a trial on a clock
 
 
 def companions_of(protocol: type[Any]) -> Companions:
@@ -57,6 +60,12 @@ def companions_of(protocol: type[Any]) -> Companions:
         elif not isinstance(value, list | tuple) or not all(isinstance(x, str) for x in value):
             raise refuse('needs a list of texts, as in "instances": ["Id=5 max_term=4"]')
     return Companions(**declared)
+
+
+def is_feature(cls: type[Any]) -> bool:
+    """Whether a node class or cluster is one of the shipped features of Raft. Those are mixed into
+    a base, and leave it its models and its goals of progress."""
+    return cls.__module__.startswith(FEATURES)
 
 
 def load_companion(protocol: type[Any], reference: str) -> Any:

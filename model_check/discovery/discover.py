@@ -45,7 +45,8 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 from ..explore.system import TemporalOperator
-from .companions import companions_of
+from .chosen_bounds import combine_models, with_calls_and_clocks
+from .companions import companions_of, is_feature
 from .import_effects import recorded_import_effects
 from .importing import (
     PROOFS,
@@ -399,6 +400,8 @@ def find_models(target: str) -> list[FoundModel]:
     if (core := left.partition("/")[0]) in CORES:
         declared = _read_and_validate_models(_import_target(core)[1], core)
         return _filter_by_slug(declared, left.partition("/")[2], target)
+    if bugs := _list_bugs_of_features(left):
+        return [f for file in bugs for f in _find_models_in_module(file, None)]
     if left.partition("/")[0] == ON_REQUEST:
         return _filter_by_slug(shipped_models([ON_REQUEST]), left.partition("/")[2], target)
     modules = shipped_modules()
@@ -439,6 +442,15 @@ def find_models(target: str) -> list[FoundModel]:
         + _did_you_mean(target, own or _all_target_names(modules, everything))
         + "\n`ballotproof list` shows what there is"
     )
+
+
+def _list_bugs_of_features(pattern: str) -> list[str]:
+    """Return the files that ``broken.features.NAME`` stands for."""
+    if not pattern.startswith("broken.features"):
+        return []
+    folder = Path(next(iter(importlib.import_module(f"{SPEC}.broken").__path__)), "features")
+    files = sorted(folder.glob("*.py"))
+    return [str(x) for x in files if _matches_module(pattern, f"broken.features.{x.stem}")]
 
 
 def _filter_by_slug(found: list[FoundModel], slug: str, target: str) -> list[FoundModel]:
@@ -605,7 +617,11 @@ def own_or_inherited_models(
         models = [m for m in getattr(module, "MODELS", ()) if m.protocol is base]
         quick = [m for m in models if not m.slow] or models
         if quick:
+            combined = combine_models(protocol) if is_feature(base) else None
+            quick = [combined] if combined else [*_select_new_properties(quick, protocol)]
             quick = [_with_settings_of_other_bases(m, protocol) for m in quick]
+            if is_cluster(protocol):
+                quick = [with_calls_and_clocks(m, protocol) for m in quick]
             return [
                 FoundModel(
                     shown,
@@ -614,7 +630,7 @@ def own_or_inherited_models(
                     ),
                     is_chosen=True,
                 )
-                for m in _with_unique_names(_select_new_properties(quick, protocol))
+                for m in _with_unique_names(quick)
             ]
     sizes, span = _sizes_of_refining_model(protocol, own), class_span(protocol)
     return [

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import field
 from enum import Enum
 from functools import partial
-from typing import Any, NamedTuple, TypeGuard, get_args
+from typing import Any, NamedTuple, TypeGuard, TypeVar, get_args
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
@@ -644,3 +644,12 @@ def is_record_class(value: Any) -> TypeGuard[type[Any]]:
 def is_sort_or_enum(value: Any) -> TypeGuard[type[Any]]:
     """Return whether this is a sort or enumeration class, which can be iterated over."""
     return isinstance(value, type) and issubclass(value, Sort | Enum)
+
+
+def is_generic_send(callee: Callee) -> bool:
+    """Whether this is a node's override of ``send`` whose message has a type variable. Each copy of
+    it knows the class of its message, and so lacks the branches for the others."""
+    function = callee.function
+    if callee.receiver is None or function.__name__ != "send":
+        return False
+    return any(isinstance(x, TypeVar) for x in valid_hints_and_errors(function)[0].values())

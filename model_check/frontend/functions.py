@@ -15,7 +15,7 @@ from ...spec.lang.early_domains import find_early_domain, rebinds_name
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
 from ...spec.lang.node import HANDLERS, node_types, received_types
-from ...spec.lang.nodes.description import is_cluster, is_model_method, is_node_class
+from ...spec.lang.nodes.description import is_cluster, is_model_method, is_node_class, roles_of
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.resolution import is_private_name
 from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
@@ -225,7 +225,9 @@ def note_argument_sorts_for_inference(
         if hint is not None and ir.record_alternatives(sort):
             declared = m.declared.annotations.translate_value_type(hint, m.error_factory(node))
             if not is_subsort(sort, declared) and (
-                _is_handler(m, m.callee) or _passes_on_inputs(m, callee, sort, node)
+                _is_handler(m, m.callee)
+                or _passes_on_inputs(m, callee, sort, node)
+                or (_is_sequential_apply(m, callee) and is_model_method(m.method))
             ):
                 record_possible_sort(m.declared.annotations, function, names[-1], sort)
 
@@ -247,8 +249,16 @@ def _passes_on_inputs(m: MethodContext, callee: Callee, sort: ir.Sort, call: ast
 def _is_handler(m: MethodContext, callee: Callee) -> bool:
     """A base's handler also takes the new inputs that a variant's handler passes on to it."""
     if callee.receiver is None or callee.function.__name__ not in HANDLERS:
-        return False
+        return _is_sequential_apply(m, callee)
     return is_node_class(m.declared.annotations.python_class_of_sort(callee.receiver))
+
+
+def _is_sequential_apply(m: MethodContext, callee: Callee) -> bool:
+    """Each request to a node with ``linearizable_as`` is a call, also one that a variant adds."""
+    named = (getattr(x, "linearizable_as", None) for x in roles_of(m.declared.protocol))
+    return callee.receiver is not None and any(
+        getattr(x, "apply", None) is callee.function for x in named
+    )
 
 
 def has_effects(d: ProtocolContext, callee: Callee, at: Span) -> bool:
@@ -631,8 +641,9 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
                 if name == getattr(method_ast(m.method).args.vararg, "arg", None):
                     sort = ir.SeqSort(sort)
                 passed = inferred_sort(m.declared.annotations, m.method, name)
-                if passed is not None and _is_handler(m, m.callee):
-                    sort = join_sorts(sort, passed) or sort
+                if _is_handler(m, m.callee):  # a chain of handlers is then widened in one pass
+                    for wider in (passed, m.declared.annotations.new_locals.get((m.method, name))):
+                        sort = (wider and join_sorts(sort, wider)) or sort
         if sort is None:
             m.unknown_names.add(name)
             continue

@@ -347,7 +347,8 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         actions.append(crash)
         on_restart = (s for s in crash.body if isinstance(s, n.EffectCall | n.Let))
         steps.append(tuple(on_restart))
-    if not d.errors:
+    is_repeated = d.annotations.new_strings or d.annotations.has_inferred_new_sorts
+    if not d.errors and not is_repeated:
         mappings = [
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
         ]

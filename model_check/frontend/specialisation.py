@@ -2,7 +2,8 @@
 
 A helper whose parameter is a ``Collection[Id]``, or has no annotation, may get a set from one call
 and a dict from another. It is then translated once for each. So is a helper that a call gives
-another kind of collection than it declares, if it only reads that parameter.
+another kind of collection than it declares, if it only reads that parameter. A node's own ``send``
+is translated once for each class of message, if its parameter has a type variable.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from ..ir import nodes as n
 from ..ir import sorts as ir
 from .analysis.aliasing import is_mutable_set
 from .coercion import has_unknown_element_sort, strip_optional
-from .context import Callee, MethodContext, is_sort_or_enum
+from .context import Callee, MethodContext, is_generic_send, is_sort_or_enum
 from .dispatch import sort_supports_len, translate_expression
 from .scope import Scope
 
@@ -72,6 +73,9 @@ def specialise(
     sorts, views = list[tuple[str, ir.Sort]](), list[str]()
     for name, argument in given.items():
         hint = hints.get(name)
+        if is_generic_send(callee) and isinstance(hint, typing.TypeVar):
+            sorts.append((name, translate_expression(m, argument, scope).sort))
+            continue
         if not (
             is_abstract_collection(hint) or (has_failed and not _fits(m, hint, argument, scope))
         ):

@@ -8,12 +8,19 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-__all__ = ["Call", "find_users_call", "is_users_file"]
+__all__ = ["Call", "find_users_call", "is_bug_of_feature", "is_users_file"]
+
+
+def is_bug_of_feature(file: Path) -> bool:
+    """These known bugs have no models, and get every stage of a user's variant."""
+    return file.parts[-4:-1] == ("spec", "broken", "features")
 
 
 @cache
 def is_users_file(file: str) -> bool:
-    """Whether a source file is outside this package."""
+    """Whether a source file is outside this package, or is checked as if it were."""
+    if is_bug_of_feature(Path(file)):
+        return True
     package = Path(__file__).parents[2]
     return not any(Path(file).is_relative_to(x) for x in (package, package.resolve()))
 

@@ -19,7 +19,8 @@ class RecoveryGoal(NamedTuple):
     ``list_due_requests(node)`` gives further requests, such as changes of membership, that a node
     should carry out now, or None if it is not the one to decide. While all nodes are up, a client
     repeats such a request until it is no longer due, and then another. ``term_of(node)`` is a
-    number that grows with each election, and so should not grow without faults.
+    number that grows with each election, and so should not grow without faults. The
+    ``promises`` are functions of a :class:`~.trial.Trial`; ``check`` adds those of the node class.
     """
 
     goal: Literal["apply", "reply", "output"]
@@ -28,3 +29,4 @@ class RecoveryGoal(NamedTuple):
     is_behind: Callable[[Any, Any], bool] | None = None
     list_due_requests: Callable[[Any], Collection[Any] | None] | None = None
     term_of: Callable[[Any], int] | None = None
+    promises: tuple[Callable[[Any], None], ...] = ()

@@ -86,6 +86,10 @@ def describe_stall(
     without it. Only an :class:`ObservedCluster` knows what the nodes ignore."""
     ids, healthy = cluster.code.ids, sorted(cluster.healthy)
     states = [f"  {ids[n]}: {_describe_fields(cluster.servers[n])}" for n in healthy]
+    if cluster.broken is not None:
+        claim, happened = cluster.broken.args
+        first_line = "The cluster recovers from its faults, and then breaks a promise."
+        return [first_line, f"{happened}.", f"The promise: {claim}", "The nodes end so:", *states]
     behind = cluster.list_laggards()
     ignored = _observe(cluster, behind or healthy)
     first = len(cluster.steps)

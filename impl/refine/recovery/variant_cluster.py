@@ -28,6 +28,7 @@ from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort
 from ...core import Receive, TimerExpired
 from .node_code import Clients, NodeCluster, detach, list_atoms
+from .promises import BrokenPromise, try_promise
 from .refused_steps import StepRefused, uses_require
 from .timed_cluster import Limits, Stalled
 from .trials import DOWN, end_faults
@@ -40,6 +41,8 @@ IDLE_TIMEOUTS = 4
 """An idle cluster first gets this long, in which it has usually elected a leader."""
 DUE_REQUESTS = 2
 """So many are made in turn, since a request can leave the cluster unable to take the next."""
+PROMISES = 2
+"""So many of a node's promises are tried after one recovery."""
 
 
 class Role:
@@ -86,6 +89,8 @@ class VariantCluster(NodeCluster):
         self.allowed: dict[int, list[Any]] = {}
         self.posted: list[tuple[Any, Any, Any]] = []
         self.outbox: list[tuple[int, Any]] = []
+        self.replied: set[int] = set()
+        self.broken: BrokenPromise | None = None
         self.delays: dict[tuple[int, Any], tuple[int, int]] = {}
         description = description_of(model.protocol)
         self.may_refuse = any(map(uses_require, description.roles))
@@ -146,6 +151,10 @@ class VariantCluster(NodeCluster):
     def send(self, node: Any, to: Any, message: Any) -> None:
         self.outbox.append((self.code.places[to], detach(message)))
 
+    def reply(self, node: Any, result: Any) -> None:
+        self.replied.add(self.code.places[node])
+        super().reply(node, result)
+
     def post(self, n: int, to: int, message: Any) -> None:
         self.posted.append((self.code.ids[n], self.code.ids[to], message))
         self.transmit(n, to, message)
@@ -165,7 +174,7 @@ class VariantCluster(NodeCluster):
                 self.restart(n)
             elif action == "timeout" and (n, *rest) in self.timers:
                 self.fire(n, *rest)
-            elif action == "request" and rest[0] in self._allowed(n):
+            elif action == "request" and rest[0] in self.list_allowed(n):
                 self.give(n, *rest)
             elif action == "receive":
                 sent = [x for a, b, x in self.posted if a is rest[0] and b is me]
@@ -177,7 +186,7 @@ class VariantCluster(NodeCluster):
         return self
 
     # ------------------------------------------------------------------------------------ clients
-    def _allowed(self, n: int) -> list[Any]:
+    def list_allowed(self, n: int) -> list[Any]:
         """Return the requests that the cluster allows a node now."""
         if self.lists_requests or n not in self.allowed:
             whole: Any = object.__new__(self.model.protocol)
@@ -194,7 +203,7 @@ class VariantCluster(NodeCluster):
     def request_at_random(self) -> None:
         n = self.rng.choice(self.askable)
         by_class = defaultdict[type, list[Any]](list)  # so that a class with few values is not rare
-        for request in self._allowed(n):
+        for request in self.list_allowed(n):
             if not any(map(self._is_new, list_atoms(request))):
                 by_class[type(request)].append(request)
         if by_class:
@@ -207,7 +216,7 @@ class VariantCluster(NodeCluster):
             declared = self.binding.contract.request
             kind = declared if declared in alternatives(kind) else kind
         kind = self.client_request or kind
-        options = [x for x in self._allowed(n) if _has_kind(x, alternatives(kind))]
+        options = [x for x in self.list_allowed(n) if _has_kind(x, alternatives(kind))]
         new = [x for x in options if any(map(self._is_new, list_atoms(x)))]
         if self.goal.goal == "apply" and options and not new:
             raise UsageError("no request has data that could tell it from the earlier ones")
@@ -275,7 +284,7 @@ class VariantCluster(NodeCluster):
         operation, _ = written_hints_of(caller.linearizable_as.apply).values()
         nodes = [n for n in sorted(self.healthy) if self.roles[n].cls is caller]
         for kind in (x for x in alternatives(operation) if isinstance(x, type) and x is not Any):
-            asked = {n for n in nodes if any(isinstance(x, kind) for x in self._allowed(n))}
+            asked = {n for n in nodes if any(isinstance(x, kind) for x in self.list_allowed(n))}
             self.client_request, self.asked, self.served = kind, set(), set()
             if asked and kind in of_all:
                 has_all = partial(asked.issubset, self.served)
@@ -288,7 +297,9 @@ class VariantCluster(NodeCluster):
         """Return those that the cluster allows, for each node that decides on them."""
         list_due = self.goal.list_due_requests
         due = {n: list_due(self.servers[n]) for n in sorted(self.of_base)} if list_due else {}
-        return {n: [r for r in self._allowed(n) if r in x] for n, x in due.items() if x is not None}
+        return {
+            n: [r for r in self.list_allowed(n) if r in x] for n, x in due.items() if x is not None
+        }
 
     def _carry_out_due_request(self) -> None:
         if not (due := [x for each in self._list_due_requests().values() for x in each]):
@@ -299,16 +310,44 @@ class VariantCluster(NodeCluster):
             return any(request not in x for x in self._list_due_requests().values())
 
         def retry() -> None:
-            for n in (n for n in self.askable if request in self._allowed(n)):
+            for n in (n for n in self.askable if request in self.list_allowed(n)):
                 self.give(n, request)
 
         self.reach(f"carry out a retried {render(request)}", is_settled, retry)
+
+    def _apply_single_command(self) -> None:
+        """Send each node one command, and nothing more. A node that keeps or passes on the command
+        has taken it, and only an election excuses its loss."""
+        if (term_of := self.goal.term_of) is None or self.goal.goal != "apply":
+            return
+
+        def list_terms() -> list[int]:
+            return [term_of(self.servers[n]) for n in sorted(self.healthy & self.of_base)]
+
+        terms, first = list_terms(), len(self.posted)
+        for n in sorted(self.healthy.intersection(self.askable)):
+            if (request := self._new_request(n)) is not None:
+                self.asked.add(n)
+                self.marks += filter(self._is_new, list_atoms(request))
+                self.give(n, request)
+        kept = [*([*vars(self.servers[n]).values()] for n in self.asked), self.posted[first:]]
+        try:
+            if any(map(self._is_new, list_atoms(kept))):
+                goal = "output a single command while clients send nothing more"
+                self.reach(goal, lambda: self.served or list_terms() != terms)
+        finally:
+            self.asked = set()
+
+    def _try_promises(self) -> None:
+        promises = self.goal.promises
+        for promise in self.rng.sample(promises, min(PROMISES, len(promises))):
+            try_promise(self, promise)
 
     def recover_after_faults(self, recovery: Aftermath) -> str | None:
         """End the faults, and return the goal that a quorum then misses, if any."""
         self.rng, self.healthy, self.limits = Random(recovery.seed), recovery.healthy, Limits()
         end_faults(self, DOWN)
-        self.events, self.limit = [], ""
+        self.events, self.limit, self.broken = [], "", None
         for key in [*self.timers]:  # so the stall depends on nothing but the recorded steps
             self.start_timer(*key, *self.delays[key])
         try:
@@ -317,6 +356,8 @@ class VariantCluster(NodeCluster):
                 self.reach("catch up while no client asks for anything", self._has_caught_up)
                 for _ in range(DUE_REQUESTS if len(self.healthy) == len(self.nodes) else 0):
                     self._carry_out_due_request()
+                self._apply_single_command()
+                self._try_promises()
             elif self.goal.goal == "apply":
                 self.reach("output a new command", lambda: self.served, self.retry)
                 self.reach("all output a new command", self._is_applied_everywhere, self.retry)
@@ -326,6 +367,7 @@ class VariantCluster(NodeCluster):
                 self.serve()
         except Stalled as stall:
             self.blocking_limit = self.limit
+            self.broken = stall if isinstance(stall, BrokenPromise) else None
             return str(stall) if self.has_healthy_quorum() and not self.limit else None
         return None
 

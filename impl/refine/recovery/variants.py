@@ -63,7 +63,8 @@ def _list_recoveries(
     """Each moment of a past gets a bare majority in turn, and all nodes."""
     for past in count(seed << 32):
         cluster = make(Random(past))
-        majorities, has_idle_goal = len(cluster.list_bare_majorities()), cluster.goal.is_behind
+        majorities = len(cluster.list_bare_majorities())
+        has_idle_goal = cluster.goal.is_behind or cluster.goal.promises
         for i, future in enumerate(list_futures(cluster)):
             moment, turn = divmod(i, majorities)
             healthy = frozenset(future.nodes) if turn == moment % majorities else future.healthy

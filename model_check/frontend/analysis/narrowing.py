@@ -11,7 +11,7 @@ from ....spec.lang.nodes.roles import alternatives
 from ....spec.lang.values import Sort, SubsetOf
 from ...ir import sorts as ir
 from ..coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records
-from ..context import MethodContext, getattr_static, is_record_class
+from ..context import MethodContext, getattr_static, is_generic_send, is_record_class
 from ..dispatch import translate_expression, translate_value_or_condition
 from ..scope import Scope, dotted_path
 
@@ -60,7 +60,8 @@ def split_by_classes(
     alternatives of ``sort`` that are instances of it, and those that are not."""
     named = m.resolve_object(classes, scope)
     parts = alternatives(named)
-    if is_record_class(named) and not m.declared.annotations.is_extended(named):
+    is_plain = is_record_class(named) and not m.declared.annotations.is_extended(named)
+    if is_plain and not is_generic_send(m.callee):
         return None
     translate, inner = m.declared.annotations.translate_value_type, strip_optional(sort)
     listed = [ir.untag(x) for x in ir.record_alternatives(inner)] or [inner]

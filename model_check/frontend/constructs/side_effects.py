@@ -24,7 +24,7 @@ from ..analysis.lazy_calls import lazy_call_error, returns_list_instead
 from ..analysis.local_uses import MUTATING, is_mutated_through_name
 from ..builders import fresh_variable, make_assertion, make_bool_literal, widen_to_sort
 from ..coercion import has_unknown_element_sort, strip_optional, unwrap_optional
-from ..context import Callee, MethodContext, getattr_static
+from ..context import Callee, MethodContext, getattr_static, is_generic_send
 from ..dispatch import PRELUDES, register_expression, translate_block, translate_expression
 from ..functions import (
     bind_class_arguments,
@@ -301,7 +301,8 @@ def _inline_helper_call(
     parameters, result = read_signature(inner)
     inner.result, inner.caller = result, m
     inner.borrowed = m.assignable_locals(scope)
-    if (key := f"{id(callee.function)} expanded") in d.open:
+    copy = callee.sorts if is_generic_send(callee) else ""
+    if (key := f"{id(callee.function)}{copy} expanded") in d.open:
         if not m.fixes_order or result is not None:
             raise Diagnostic.RECURSIVE_HELPER.error(at, name=inner.name)
         if d.open.count(key) == FIXED_ORDER_DEPTH:

@@ -15,7 +15,7 @@ from ....spec.lang.callees import names_in, reachable_functions
 from ....spec.lang.errors import SpecError
 from ....spec.lang.node import Node
 from ....spec.lang.nodes.description import roles_of
-from ....spec.lang.nodes.life_cycle import is_user_module
+from ....spec.lang.nodes.life_cycle import is_user_module, is_users
 from ....spec.lang.source import class_ast, span_in, span_of, tree_of
 from ...explore.system import UnusedCodeWarning
 
@@ -61,6 +61,8 @@ def _warn_of_hidden_methods(role: type[Any], used: set[str]) -> Iterator[UnusedC
             if (first := overrides.get(name)) is None:
                 if "super" not in names_in(method.__code__):
                     overrides[name] = cls
+            elif not is_users(first) and not is_users(cls) and _has_features(role):
+                pass  # the features refuse an order in which they would hide something
             elif is_own and issubclass(first, Node) and not issubclass(first, cls):
                 if cls.__name__ not in used and not hasattr(method, "__isabstractmethod__"):
                     hidden, hiding = cls.__name__, first.__name__
@@ -71,6 +73,10 @@ def _warn_of_hidden_methods(role: type[Any], used: set[str]) -> Iterator[UnusedC
                         f"list {hidden} before {hiding}, or define {name}() in {role.__name__}",
                         urgent=True,
                     )
+
+
+def _has_features(role: type[Any]) -> bool:
+    return any(".spec.nodes.features." in x.__module__ for x in role.__mro__)
 
 
 def _warn_of_values_of_one_process(

@@ -30,7 +30,7 @@ from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Unknown, Verdict, Violated, headline, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...checking.recovery_on_tables import NoStall, look_for_stall_on_tables
-from ...discovery.companions import companions_of, load_companion
+from ...discovery.companions import companions_of, is_feature, load_companion
 from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
 from ...explore.cpu_limit import CpuLimit
@@ -76,6 +76,8 @@ def run(subject: Subject, turn: Turn) -> Outcome:
         )
     if subject.is_node_code and description_of(own[0].protocol).faulty_role:
         return CannotRun(ROLLS_BACK, TO_ACCEPT)
+    if has_features(own[0].protocol):
+        return NotApplicable("features have too many states for its models")
     return ProgressCheck(subject, turn).run()
 
 
@@ -112,7 +114,22 @@ def why_not_tested(subject: Subject) -> str:
 
 def choose_recovery(subject: Subject) -> tuple[RecoveryGoal, type[Any] | None] | None:
     """Return the goal of the test on a clock, and the base that declares it, if one does."""
-    variant, setting = list_tested(subject)[0].model.protocol, _read_setting(subject)
+    variant = list_tested(subject)[0].model.protocol
+    if (chosen := _choose_goal(subject, variant)) is None:
+        return None
+    declared = ((x, companions_of(x).promise) for role in roles_of(variant) for x in role.__mro__)
+    promises = tuple(load_companion(x, name) for x, name in declared if name)
+    return chosen[0]._replace(promises=promises), chosen[1]
+
+
+def has_features(variant: type[Any]) -> bool:
+    return any(is_feature(x) for role in roles_of(variant) for x in role.__mro__)
+
+
+def _choose_goal(
+    subject: Subject, variant: type[Any]
+) -> tuple[RecoveryGoal, type[Any] | None] | None:
+    setting = _read_setting(subject)
     if isinstance(setting, str):
         return RecoveryGoal(setting), None  # type: ignore[arg-type]  # it is one of the literals
     base, contract = next(filter(_is_base, variant.__mro__), None), subject.contract
@@ -154,7 +171,8 @@ def _pair_with_known(models: Sequence[Model]) -> Iterator[tuple[Model, Model | N
 
 
 def _is_base(cls: type[Any]) -> bool:
-    return cls.__module__.startswith(f"{SPEC}.") or companions_of(cls).progress is not None
+    is_shipped = cls.__module__.startswith(f"{SPEC}.") and not is_feature(cls)
+    return is_shipped or companions_of(cls).progress is not None
 
 
 def _base_of(progress: type[Any]) -> type[Any]:

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
+from ....spec.lang.nodes.description import roles_of
+from ...discovery.companions import is_feature
 from ..plans.stage import CannotRun, NotApplicable, Outcome, Turn
 from ..variant_checks.subject import Subject
 from .progress import NO_GOAL, adds_history, choose_recovery, why_not_tested
@@ -14,9 +18,16 @@ def run(subject: Subject, turn: Turn) -> Outcome:
         return NotApplicable(reason)
     if (recovery := choose_recovery(subject)) is None:
         return NotApplicable(NO_GOAL)
-    if (base := recovery[1]) is not None and adds_history(subject.models[0].model.protocol, base):
+    variant, base = subject.models[0].model.protocol, recovery[1]
+    if base is not None and adds_history(variant, base) and not _has_calls_of_feature(variant):
         advice = 'write `PROGRESS = "reply"` in the file, or `PROGRESS = False`'
         return CannotRun("the variant answers calls, of which its base's goal says nothing", advice)
     from ..variant_checks.recovery import check_recovery_on_a_clock  # noqa: PLC0415  # loads the simulator
 
     return check_recovery_on_a_clock(subject, turn, *recovery)
+
+
+def _has_calls_of_feature(variant: type[Any]) -> bool:
+    """The promise of such a feature tests its replies."""
+    classes = (x for role in roles_of(variant) for x in role.__mro__)
+    return any(is_feature(x) and "linearizable_as" in vars(x) for x in classes)

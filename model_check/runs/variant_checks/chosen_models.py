@@ -15,6 +15,7 @@ from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.values import SubsetOf
 from ...answers.verdict import Verdict
+from ...discovery.chosen_bounds import with_calls_and_clocks
 from ...discovery.discover import FoundModel
 from ...explore.system import UnusedCodeWarning
 from ...rounds.instances import Growth, is_admissible, overrides_between, safety_names
@@ -37,7 +38,8 @@ VALUES = 2
 
 def complete_model(found: FoundModel, options: Options) -> FoundModel:
     """Add the sizes and bounds that neither a model from scratch nor the options have."""
-    model, cluster = found.model, found.model.protocol
+    cluster = found.model.protocol
+    model = with_calls_and_clocks(found.model, cluster)
     given = {x.partition("=")[0].strip() for x in (*options.sizes, *options.constants)}
     sorts = (x for x in sorts_of(cluster) if not issubclass(x, SubsetOf))
     missing = [x for x in sorts if x not in model.sizes and x.__name__ not in given]

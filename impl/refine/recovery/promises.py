@@ -1,0 +1,89 @@
+"""Let a promise of some node code act on a cluster that has recovered."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from inspect import getdoc
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from ....spec.lang.trial import CannotTry, Trial
+from .timed_cluster import Stalled
+
+if TYPE_CHECKING:
+    from .variant_cluster import VariantCluster
+
+__all__ = ["BrokenPromise", "try_promise"]
+
+T = TypeVar("T")
+
+
+class BrokenPromise(Stalled):
+    """The message has the promise, and then what has happened instead."""
+
+
+def try_promise(cluster: VariantCluster, promise: Callable[[Trial], None]) -> None:
+    """**Errors** BrokenPromise."""
+    passes = cluster.passes
+    with suppress(CannotTry):
+        promise(ClusterTrial(cluster, (getdoc(promise) or promise.__name__).partition("\n\n")[0]))
+    cluster.passes = passes
+
+
+class ClusterTrial:
+    """The :class:`Trial` of a ``VariantCluster``."""
+
+    def __init__(self, cluster: VariantCluster, claim: str) -> None:
+        self._cluster, self._claim = cluster, " ".join(claim.split())
+        self._ids, self._places = cluster.code.ids, cluster.code.places
+        self._passes = cluster.passes
+
+    @property
+    def nodes(self) -> Mapping[Any, Any]:
+        cluster = self._cluster
+        return {self._ids[n]: cluster.servers[n] for n in sorted(cluster.up & cluster.of_base)}
+
+    @property
+    def sent(self) -> Sequence[tuple[Any, Any, Any]]:
+        return self._cluster.posted
+
+    def pick(self, options: Iterable[T]) -> T:
+        if not (listed := [*options]):
+            raise CannotTry
+        return self._cluster.rng.choice(listed)
+
+    def requests(self, node: Any, kind: type[T]) -> list[T]:
+        return [x for x in self._cluster.list_allowed(self._places[node]) if isinstance(x, kind)]
+
+    def request(self, node: Any, request: Any) -> None:
+        self._cluster.replied.discard(self._places[node])
+        self._cluster.give(self._places[node], request)
+
+    def has_replied(self, node: Any) -> bool:
+        return self._places[node] in self._cluster.replied
+
+    def restart(self, node: Any) -> None:
+        self._cluster.restart(self._places[node])
+
+    def cut(self, links: Iterable[tuple[Any, Any]]) -> None:
+        lost, passes = {(self._places[a], self._places[b]) for a, b in links}, self._passes
+        self._cluster.passes = lambda a, b, m: (a, b) not in lost and passes(a, b, m)
+
+    def wait(self, ms: int) -> None:
+        self._cluster.run(ms)
+
+    def wait_for(
+        self, is_met: Callable[[], object], ms: int, retry: Callable[[], None] | None = None
+    ) -> bool:
+        pause = max(1, self._cluster.timeout // 10)
+        for turn in range(-(-ms // pause)):
+            if is_met():
+                return True
+            if retry is not None and turn % 10 == 0:
+                retry()
+            self._cluster.run(pause)
+        return bool(is_met())
+
+    def expect(self, holds: object, otherwise: str) -> None:
+        if not holds:
+            raise BrokenPromise(self._claim, otherwise)
