@@ -7,13 +7,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import is_dataclass
 from enum import Enum
 from itertools import chain, islice
 from random import Random
 from typing import Any
 
 from ...spec.lang.nodes.description import description_of
-from ...spec.lang.source import class_span
+from ...spec.lang.source import class_span, written_hints_of
+from ...spec.lang.stored_types import alternatives
 from ...spec.lang.values import Universe
 from ..answers.value_formatting import is_record, render
 from ..explore.search import Exploration
@@ -56,7 +58,10 @@ def warn_of_empty_runs(
             message = f"every {action} leaves the constraints, so nothing after one is checked"
             yield UnusedCodeWarning(message, at, f"widen them, or write `{action} = None`")
     if description.has_history:
+        others = _name_other_requests(description.types)
         for kind in find_unfinished(_read_calls, "calls", "returns"):
+            if kind.strip() in others:
+                continue
             message = f"no call{kind} returns, so linearizable checks none of its results"
             yield UnusedCodeWarning(message, at, "answer it with self.reply(), or widen the bounds")
     if "tick" not in description.actions or description.types.timer is None:
@@ -104,6 +109,20 @@ def _name_kind(value: Any) -> str:
     if isinstance(value, str | Enum):
         return f" {render(value)}"
     return f" {type(value).__name__}" if is_record(value) else ""
+
+
+def _name_other_requests(types: Any) -> set[str]:
+    """Return the requests that the sequential class does not take, such as a change of members."""
+    operation, _ = written_hints_of(types.caller.linearizable_as.apply).values()
+    if operation in (Any, object):
+        return set()
+    taken = tuple(x for x in alternatives(operation) if _is_dataclass(x))
+    requests = filter(_is_dataclass, alternatives(types.request))
+    return {x.__name__ for x in requests if not issubclass(x, taken)}
+
+
+def _is_dataclass(kind: object) -> bool:
+    return isinstance(kind, type) and is_dataclass(kind)
 
 
 def _read_calls(state: Fields) -> Progress:
