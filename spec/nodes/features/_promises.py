@@ -53,7 +53,7 @@ def _submit(trial: Trial, s: Id) -> None:
 
 
 def _leads(node: Any, term: int) -> bool:
-    return node.role == Role.LEADER and node.current_term == term
+    return bool(node.role == Role.LEADER and node.current_term == term)
 
 
 def _list_dispensable(trial: Trial, leader: Any) -> Iterator[Id]:
