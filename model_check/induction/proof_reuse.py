@@ -215,9 +215,12 @@ def _instance_of_combined_proof(proof: Proof, protocol: type[Protocol], variant:
 
 
 def combine_proof_with_variant(
-    lemmas: type[Protocol], base: type[Protocol], mine: type[Protocol]
+    lemmas: type[Protocol],
+    base: type[Protocol],
+    mine: type[Protocol],
+    more: Sequence[type[Protocol]] = (),
 ) -> type[Protocol]:
-    """Create ``class MineProof(Lemmas, Mine)``, with source text for the front end to read.
+    """Create ``class MineProof(Lemmas, *more, Mine)``, with source text for the front end to read.
 
     **Errors** Unsupported if no such class can exist.
     """
@@ -228,11 +231,12 @@ def combine_proof_with_variant(
     name = f"{mine.__name__}Proof"
     module = ModuleType(f"{mine.__module__}_{name}")
     module.__file__ = file = f"<{module.__name__}>"
-    text = f"class {name}({lemmas.__name__}, {mine.__name__}): ...\n"
+    bases = (lemmas, *more, mine)
+    text = f"class {name}({', '.join(x.__name__ for x in bases)}): ...\n"
     linecache.cache[file] = (len(text), None, [text], file)
     sys.modules[module.__name__] = module
     try:
-        return type(name, (lemmas, mine), {"__module__": module.__name__})
+        return type(name, bases, {"__module__": module.__name__})
     except TypeError:
         raise Unsupported("they inherit in different orders") from None
 

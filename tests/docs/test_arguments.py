@@ -47,7 +47,7 @@ def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
 @pytest.mark.nightly("caspaxos", "omnipaxos", "ben_or", "tendermint", "stoppable", "delos")
 @pytest.mark.parametrize("name", TWINS)
 def test_a_proof_of_the_gallery_is_certified_and_its_unsafe_twin_is_not_proved(name, tmp_path):
-    shutil.copytree(HOW_TO / "gallery", tmp_path, dirs_exist_ok=True)
+    shutil.copytree(HOW_TO / "gallery", tmp_path, dirs_exist_ok=True)  # with the lock files
     command = ["prove", f"{name}_lemmas.py", "--jobs=1"]
     strict = ["--strict"] * (name != "stoppable")  # its proof leaves out the base's validity
     code, said = run_here([*command, *strict, "--certify", "out"], tmp_path)

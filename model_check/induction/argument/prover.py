@@ -210,7 +210,7 @@ class ArgumentProver(Prover):
         for result in self._prove_all(waiting):
             add(result)
             if self.settings.most_open == 0 and self._is_lost(result):
-                raise TooManyOpenError
+                raise TooManyOpenError(result.name)
         failing = {x.property_label for x in waiting if not found[x.name].status.holds}
         for name, why in implications.items():
             if name in failing and not self._is_guess(name):

@@ -409,7 +409,7 @@ class ProofSearch:
         if part.steps is None:
             lean, whole = self._select(part.lemmas, subgoal), self._select(part.lemmas)
             attempts = Attempt(whole, LOCAL, 250, 7), Attempt(lean, BARE, 250, 8)
-            return self._try(subgoal, attempts) or self.try_instances(subgoal, whole, MODERATE)
+            return self._try(subgoal, [*attempts, Attempt(whole, ALL_TERMS, 250, 5, 10)])
         if self.is_late or (scope := self.scope_of(subgoal, part.lemmas, part.opaque)) is None:
             return False
         try:

@@ -181,8 +181,34 @@ def _restate_base_lemmas(proof: Proof, known: Proof) -> StartingProof:
     return replace(start, proof=inherit_solver_hints(known, start.proof))
 
 
+def _add_lemmas_of_mixins(start: StartingProof, first: Proof) -> StartingProof:
+    """Also extend the proof of each other base that none of the chosen proofs is about, if it fits
+    with them. ``class Mine(A, B)`` then gets ``class MineProof(AProof, BProof, Mine)``."""
+    mine, chosen = start.proof.of, [first]
+    for base in mine.__mro__[1:] if is_cluster(mine) and len(start.bases) > 1 else ():
+        if not is_cluster(base) or any(issubclass(x.protocol, base) for x in chosen):
+            continue
+        with suppress(SpecError, Unsupported):
+            if (known := find_existing_proof(base)) is None or is_rebound(known.protocol):
+                continue
+            lemmas = [x.protocol for x in (*chosen, known)]
+            combined = combine_proof_with_variant(lemmas[0], first.of, mine, lemmas[1:])
+            proof = replace(start.proof, protocol=combined, lemmas={})
+            for x in (known, *reversed(chosen)):  # the first decides on the encoding
+                own = inherit_solver_hints(x, replace(proof, lemmas={}))
+                joined = {
+                    k: (*dict.fromkeys((*y, *proof.lemmas.get(k, ()))),)
+                    for k, y in own.lemmas.items()
+                }
+                last = (*dict.fromkeys((*own.last, *proof.last)),)
+                proof = replace(own, lemmas={**proof.lemmas, **joined}, last=last)
+            start, chosen = replace(start, proof=proof, bases=(*lemmas, mine)), [*chosen, known]
+    return start
+
+
 def _inherit_base_lemmas(proof: Proof) -> StartingProof:
-    """Add the lemmas and the ghost state of the nearest base whose proof fits."""
+    """Add the lemmas and the ghost state of the nearest base whose proof fits, and of the further
+    mixins."""
     mine, note = proof.of, ""
     for base in mine.__mro__:
         if base is mine and not _is_copy_of_proved_base(mine):
@@ -207,5 +233,5 @@ def _inherit_base_lemmas(proof: Proof) -> StartingProof:
             note = note or f"the proof of {base.__name__} does not fit: {said}"
             continue
         bases = (mine,) if combined is mine else (known.protocol, mine)
-        return StartingProof(made, bases, known)
+        return _add_lemmas_of_mixins(StartingProof(made, bases, known), known)
     return StartingProof(proof, (mine,), note=note)

@@ -14,6 +14,7 @@ from dataclasses import replace
 from ....spec.lang.classes import dataclass
 from ....spec.lang.model import Model
 from ...backends.circuit.solver import SatAnswer, SolverName
+from ..argument.prover import ArgumentProver
 from ..bounded.cores import OnDemand
 from ..bounded.finite_instance import (
     FiniteInstance,
@@ -23,7 +24,7 @@ from ..bounded.finite_instance import (
 )
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.cache import CachedProofs
-from ..solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings
+from ..solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings, TooManyOpenError
 from ..solving.strategies import FIRST_TRY_RESOURCES, ProofStrategy, default_encoding
 from .mutant import Mutant, MutationKind
 from .search import allow_any_subset_as_quorum
@@ -266,6 +267,8 @@ class InductivenessChecker:
     def first_unproved_obligation(self, mutant: Mutant, memory: CachedProofs) -> str | None:
         """Return the name of the first obligation not proved for every size; None if all are."""
         conditions = mutant.conditions
+        if conditions.is_argument:
+            return self._first_unproved_in_argument(mutant, memory)
 
         def stop_if_unproved(result: ObligationResult) -> None:
             if not result.status.holds:
@@ -277,3 +280,14 @@ class InductivenessChecker:
         except _UnprovedObligationError as first:
             return str(first)
         return None
+
+    def _first_unproved_in_argument(self, mutant: Mutant, memory: CachedProofs) -> str | None:
+        """Use the search of ``prove``, starting from the record of the unmutated proof."""
+        record = {k: x for result in self.results.values() for k, x in result.record}
+        settings = replace(self.settings, most_open=0)
+        prover = ArgumentProver(mutant.conditions, settings, memory, record=record)
+        try:
+            results = prover.prove(mutant.affected_obligations)
+        except TooManyOpenError as first:
+            return str(first)
+        return next((k for k, x in results.items() if not x.status.holds), None)

@@ -69,10 +69,12 @@ def read_own_record(proof: Proof) -> Record | None:
     return None
 
 
-def read_inherited_record(proof: Proof) -> Record:
+def read_inherited_record(proof: Proof, base: Proof | None = None) -> Record:
     """Combine the queries of the proofs whose classes this one extends. Of two records of one
-    query, that of the nearer class counts."""
+    query, that of the nearer class counts, and last that of a ``base`` with copied lemmas."""
     found = [*_list_inherited_records(proof)]
+    if base is not None and (own := read_own_record(base)) is not None:
+        found.append(own)
     return Record({k: x for record in reversed(found) for k, x in record.queries.items()})
 
 

@@ -15,7 +15,6 @@ import msgspec
 __all__ = [
     "MOST_BYTES",
     "MOST_STEPS",
-    "Hint",
     "Part",
     "Parts",
     "Record",
@@ -49,20 +48,10 @@ Parts = Annotated[dict[Text, Part], msgspec.Meta(max_length=MOST_PARTS)]
 tried in vain."""
 
 
-class Hint(msgspec.Struct, frozen=True, omit_defaults=True):
-    """The strategy that has proved an obligation of a ``Proof`` with triggers. ``style`` names
-    one of those in :mod:`.hints`."""
-
-    lemmas: Texts = ()
-    style: Text = ""
-    split: bool = False
-
-
 class Record(msgspec.Struct, frozen=True, omit_defaults=True):
-    """What is kept of one proof: ``queries`` by their names, and ``hints`` by obligation."""
+    """What is kept of one proof: its ``queries``, by their names."""
 
     queries: dict[Text, Parts] = {}
-    hints: dict[Text, Hint] = {}
 
 
 class _Header(msgspec.Struct):

@@ -24,6 +24,8 @@ def validate_lock_option(options: Options, *, infers: bool) -> None:
             "--lock is for a proof in a file; save this one with `--write FILE.py`, "
             "and then run `ballotproof prove FILE.py --lock`"
         )
+    if options.minimise:
+        raise UsageError("--lock saves the proof as it is written; leave out --minimise")
     if options.cells or options.selected_properties:
         raise UsageError(
             "--lock needs the whole proof; leave out --cell, --property and --invariant"
@@ -34,9 +36,9 @@ def save_lock(proof: Proof, result: ProofResult) -> str:
     """Write the lock file, and return a line for the report. **Errors** UsageError."""
     if result.scope is None:
         return "no lock file is written, since the proof is not finished"
+    if not (result.conditions.is_argument or result.conditions.by_search):
+        return "no lock file is written, since the prover of written arguments does not prove this"
     record, name = result.record, shown_path(str(write_lock(proof, result.record)))
-    if not record.queries:
-        return f"wrote {name}: the lemmas of {pluralise(len(record.hints), 'proof obligation')}"
     parts = [x for own in record.queries.values() for x in own.values()]
     line = f"wrote {name}: the instances of {pluralise(len(parts), 'subgoal')}"
     without = sum(x.steps is None for x in parts)

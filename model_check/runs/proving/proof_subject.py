@@ -240,8 +240,6 @@ class ProofSubject:
         selection: Sequence[str] = (),
         is_refuted: Callable[[Sequence[str]], bool] | None = None,
         closed: Mapping[str, CachedProof] | None = None,
-        *,
-        locks: bool = False,
     ) -> ProofResult:
         def report(done: int, of: int, name: str) -> None:
             self.status.report(f"proving {done} of {of}: {name}")
@@ -257,7 +255,7 @@ class ProofSubject:
             related=source.start.inherited,
             is_refuted=is_refuted,
             closed=closed,
-            locks=locks,
+            locks=self.effort.locks,
         )
 
     # ------------------------------------------------------------------------------------ results

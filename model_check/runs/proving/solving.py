@@ -13,7 +13,6 @@ from ...induction.bounded.cores import OnDemand
 from ...induction.obligations.proof_obligations import ProofObligation, VerificationConditions
 from ...induction.records.files import RecordCache
 from ...induction.records.format import Parts, Record
-from ...induction.records.hints import read_hints, write_hints
 from ...induction.solving.cache import CachedProof, CachedProofs, ProofCache
 from ...induction.solving.prover import (
     ObligationResult,
@@ -57,13 +56,9 @@ class Solver(NamedTuple):
         store = ProofCache(conditions.proof, enabled=self.cache)
         if conditions.is_argument:
             return self._solve_by_search(conditions, obligations, store, memory)
-        for name, hint in read_hints(conditions, self.locked.hints).items():
-            memory[name] = [*memory.get(name, ()), hint]
         cores = OnDemand(conditions, cache=self.cache)
         prover = Prover(conditions, self.settings, memory, cores, failures=store.read_failures())
-        results = self._run(prover, obligations, store, is_refuted)
-        hints = write_hints(conditions, results.values()) if self.settings.lock else {}
-        return Solved(prover, results, Record(hints=hints))
+        return Solved(prover, self._run(prover, obligations, store, is_refuted), Record())
 
     def replay(self, conditions: VerificationConditions) -> Solved | None:
         """Prove a whole ``Proof`` with triggers as a written argument is proved, since only that
@@ -71,7 +66,7 @@ class Solver(NamedTuple):
         an obligation stays open: the proof's own prover may do better, and explains a failure."""
         proof, is_new = conditions.proof, self.settings.lock
         is_plain = not (conditions.is_argument or conditions.premises or conditions.inherited)
-        if not (is_plain and proof.triggers != "reads" and (is_new or self.locked.queries)):
+        if not (is_plain and (is_new or self.locked.queries)):
             return None
         own = self._replace(settings=replace(self.settings, most_open=0, thorough=is_new))
         store = ProofCache(proof, enabled=self.cache, by_search=True)

@@ -27,7 +27,7 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
     source = ProofSource(start, dropped=tuple(subject.given.unused))
     settings = replace(subject.log_prover_settings, thorough=False, most_open=0)
     try:
-        result = subject.attempt(source, settings, locks=True)
+        result = subject.attempt(source, settings)
     except TooManyOpenError:
         return TOO_DIFFERENT
     if result.code is not ExitCode.HOLDS:

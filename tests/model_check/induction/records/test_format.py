@@ -8,7 +8,6 @@ import pytest
 from ballotproof.model_check.induction.records.format import (
     MOST_BYTES,
     MOST_STEPS,
-    Hint,
     Part,
     Record,
     UnreadableRecordError,
@@ -19,13 +18,13 @@ from ballotproof.model_check.induction.records.format import (
 PARTS = {"g0": Part(("a", "b'"), ("witness goal:AN0", "instance a:AN0 #0.0")), "g1/p0": Part()}
 RECORDS = {
     "Lemmas/lemmas": Record({"copy/a": PARTS, "any state/b": {}}),
-    "Core/any size": Record(hints={"copy/a": Hint(("é",), "without laws", split=True)}),
+    "Core/any size": Record({"copy/a": {"": Part(("é",), (), "all")}}),
 }
 TEXT = """\
 {"format":"ballotproof record","version":1,"proofs":{
 "Core/any size":{
-"hints":{
-"copy/a":{"lemmas":["\\u00e9"],"style":"without laws","split":true}
+"queries":{
+"copy/a":{"":{"lemmas":["\\u00e9"],"steps":[],"opaque":"all"}}
 }
 },
 "Lemmas/lemmas":{
@@ -48,7 +47,7 @@ def test_version_1_is_written_and_read():
     [
         ('"version":1', '"version":2', "its format is not version 1"),
         ("ballotproof record", "other", "it is not a record of ballotproof"),
-        ('"split":true', '"split":1', "it is damaged"),
+        ('"steps":[]', '"steps":1', "it is damaged"),
         ('"g1/p0":{}', '"g1":{"opaque":"some"}', "it is damaged"),
         ("witness goal:AN0", "x" * 5_000, "it is damaged"),
         ('"witness goal:AN0"', ",".join(['""'] * MOST_STEPS), "it is damaged"),

@@ -3,11 +3,13 @@
 import json
 import random
 import re
+from textwrap import indent
 
 import pytest
 
 from ballotproof.model_check.induction.argument.instantiation import InstanceSearch
 from ballotproof.model_check.induction.argument.search import ProofSearch
+from ballotproof.model_check.induction.mutation import inductiveness
 from ballotproof.model_check.runs.proving import prove as driver
 
 from ....docs.command import run_here
@@ -188,3 +190,15 @@ def test_an_unsafe_twin_is_not_proved_from_the_record_or_a_mutant_of_it(folder, 
     assert code == 14
     assert list_failures(lemmas["goal"])["copy(Note)"] in ("undecided", "not inductive")
     assert prove(folder, LEMMAS, "--no-cache")[0] == 0
+
+
+def test_mutate_replays_the_record_of_the_unmutated_proof(folder, monkeypatch):
+    replays, replay = [], ProofSearch.replay
+    monkeypatch.setattr(ProofSearch, "replay", lambda *x: replays.append(replay(*x)) or replays[-1])
+    monkeypatch.setattr(inductiveness._KnownHintsOnlyProver, "strategies", lambda *_: ())
+    needless = RELAY.replace(GUARD, f"{GUARD}; require(m.stamp.site != site)")
+    text = f"{needless}\n\nclass Lemmas(Relay):{indent(LEMMAS, '    ')}"
+    (folder / "relay.py").write_text(text, "utf-8")
+    code, said = run_here(["mutate", "relay.py", "--action=copy", "--jobs=1"], folder)
+    assert (code, any(replays)) == (0, True), said
+    assert re.search(r"m.stamp.site != site\)\n +still proved", said)

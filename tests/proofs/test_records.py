@@ -1,0 +1,40 @@
+"""The lock files of the shipped proofs and of the gallery suffice without a search."""
+
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.induction.records.files import find_lock_file, read_own_record
+from ballotproof.model_check.induction.solving.prover import ProverSettings
+from ballotproof.model_check.runs.proving.prove import prove
+
+ROOT = Path(__file__).resolve().parents[2]
+SHIPPED = sorted(x.stem for x in (ROOT / "proofs/records").glob("*.lock"))
+GALLERY = sorted(
+    f"docs/how_to/gallery/{x.stem}.py" for x in (ROOT / "docs/how_to/gallery").glob("*.lock")
+)
+BASES = ["nodes.abd", "nodes.lease", "nodes.multi_paxos", "nodes.paxos", "nodes.raft"]
+QUICK = ("nodes.lease", "nodes.paxos", "nodes.raft", "two_phase_commit_lemmas.py")
+
+
+def test_the_bases_have_records():
+    assert {*BASES} <= {*SHIPPED}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "target",
+    [
+        pytest.param(x, marks=() if x.endswith(QUICK) else pytest.mark.nightly)
+        for x in (*SHIPPED, *GALLERY)
+    ],
+)
+def test_a_record_is_up_to_date(target, monkeypatch):
+    monkeypatch.chdir(ROOT)
+    advice = f"renew the record with `ballotproof prove {target} --all --lock`"
+    for proof in (x.proof for x in find_proofs(target)):
+        assert read_own_record(proof), f"{find_lock_file(proof)} lacks {proof.name}; {advice}"
+        result = prove(proof, ProverSettings(), cache=False, locks=True)
+        assert not result.unproved
+        assert not result.is_lock_stale, advice
