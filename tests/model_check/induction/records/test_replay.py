@@ -61,7 +61,7 @@ def test_a_lock_file_replays_with_any_seed_and_gives_the_certificate(folder, sea
 def test_it_outlasts_an_edit_of_a_guard(folder, searches):
     edited = RELAY.replace(GUARD, f"{GUARD}; require(m.stamp.site != site or m.is_good)")
     code, said = prove(folder, LEMMAS, protocol=edited)
-    assert (code, searches, "relay.lock" in said) == (0, [], False)
+    assert (code, searches, "out of date" in said) == (0, [], False)
 
 
 def test_ci_replays_it(folder, searches):
