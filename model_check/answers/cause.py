@@ -6,9 +6,11 @@ the HTML page and figures. It is a best effort for the reader, and no verdict de
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
+from types import FunctionType
 from typing import Any
 
 import msgspec
@@ -85,6 +87,11 @@ def find_cause_in_run(run: NodeRun) -> Cause | None:
     number, departure = chosen
     change = run.change_of([run.node_of(number)])
     assert change is not None, "only a variant departs"
+    if (helper := _find_only_helper(change, departure.subject)) is not None:
+        code = helper.__code__
+        departure = departure._replace(
+            subject=code.co_name, file=code.co_filename, line=code.co_firstlineno
+        )
     return msgspec.structs.replace(
         _summarise(change),
         step=number,
@@ -93,6 +100,30 @@ def find_cause_in_run(run: NodeRun) -> Cause | None:
         line=departure.line,
         difference=departure.difference,
     )
+
+
+def _find_only_helper(change: VariantChange, name: str) -> FunctionType | None:
+    """If a changed method only calls ``super()`` and one new method, return that one. All that the
+    variant decides is then in there."""
+    if (override := change.list_overrides().get(name)) is None:
+        return None
+    try:
+        tree = method_ast(override.own)
+    except BallotproofError:  # it has no source text
+        return None
+    called = list[str]()
+    for statement in tree.body[ast.get_docstring(tree) is not None :]:
+        match statement:
+            case ast.Expr(ast.Call(ast.Attribute(ast.Call(ast.Name("super"))))):
+                pass
+            case ast.Expr(ast.Call(ast.Attribute(ast.Name("self"), helper))):
+                called.append(helper)
+            case _:
+                return None
+    if len(called) != 1 or any(hasattr(x, called[0]) for x in change.bases):
+        return None
+    found = getattr(change.own[0], called[0], None)
+    return found if isinstance(found, FunctionType) else None
 
 
 def _matters(run: NodeRun, number: int, departure: Departure) -> bool:

@@ -21,7 +21,8 @@ class CpuLimit:
     def __call__(self, progress: SearchProgress) -> None:
         if self._report is not None:
             self._report(progress)
-        if not progress.states or time.monotonic() < self._next_look_s:
+        is_begun = progress.states or progress.work  # a reduced search may not finish one state
+        if not is_begun or time.monotonic() < self._next_look_s:
             return
         if time.process_time() >= self._until_s:
             self.is_reached = True

@@ -298,7 +298,7 @@ class ModelRun:
             report = LongSearchNotice(model, report, budgets.budget_of(model, options), known)
         verdict = self._search(model, deadline, report)
         is_stopped = isinstance(verdict, Unknown) and verdict.why in GIVEN_UP
-        is_begun = verdict.evidence.states > 0
+        is_begun = bool(verdict.evidence.properties)
         return _add_notes(verdict, budgets.TO_ACCEPT) if is_stopped and is_begun else verdict
 
     def _search_within_budget(

@@ -190,3 +190,16 @@ def test_compare_shows_rounds_and_marks():
     assert "Mine differs from Voter in may_vote." in said
     assert re.search(r"round 1: .*\* may_vote \(cause_\d+.py:5\) returns True", said, re.S)
     assert "there:" not in said
+
+
+def test_a_method_that_only_adds_a_helper_points_to_that_helper():
+    text = """class Mine(Voter):
+    def on_request(self, request: Ask) -> None:
+        super().on_request(request)
+        self.win_at_once()
+
+    def win_at_once(self) -> None:
+        self.output(True)
+"""
+    cause = cause_in_json(variant(text))
+    assert (cause["method"], cause["line"], cause["changed"]) == ("win_at_once", 8, ["on_request"])

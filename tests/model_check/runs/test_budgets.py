@@ -11,7 +11,8 @@ from ballotproof import verify
 from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
-from ballotproof.model_check.explore.search import SearchProgress
+from ballotproof.model_check.explore.cpu_limit import CpuLimit
+from ballotproof.model_check.explore.search import LimitReached, SearchProgress
 from ballotproof.model_check.rounds.campaign import Campaign, ShardResult
 from ballotproof.model_check.runs import budgets, models
 from ballotproof.model_check.runs.variant_checks.long_searches import LongSearchNotice
@@ -197,3 +198,9 @@ def test_without_a_target_the_protocols_of_the_folder_are_named():
     file = counters()
     result = run("check")
     assert (result.exit_code, f"next: ballotproof check {file}" in result.stderr) == (64, True)
+
+
+def test_the_wait_after_a_failure_also_ends_within_the_first_state():
+    CpuLimit(0)(SearchProgress())  # the model is still being read
+    with pytest.raises(LimitReached):
+        CpuLimit(0)(SearchProgress(states=0, work=5.0))
