@@ -138,7 +138,9 @@ def test_the_stage_assumes_nothing_unless_it_may_and_must(case, tmp_path, monkey
     monkeypatch.setattr(log_theorem, "start_from_base", stop)
     safe = DICTATOR.replace("explicit({1})", "at_least(3)")
     given = (STEERING,) if case == "steering" else (commit_by(RULES["median"]), safe)
-    code, said = run_here(["prove", write(tmp_path, *given).name, "--jobs=1", "--no-lock"], tmp_path)
+    code, said = run_here(
+        ["prove", write(tmp_path, *given).name, "--jobs=1", "--no-lock"], tmp_path
+    )
     assert (code, seen) == (130, [[]]), said
 
 
