@@ -297,7 +297,8 @@ def prove(
             report(len(cells) - len(wanted), len(cells), result.name)
 
     own = read_own_record(proof) if locks else None
-    locked = own or (read_inherited_record(proof, related) if locks and is_argument else Record())
+    inherits = locks and (is_argument or settings.lock)
+    locked = own or (read_inherited_record(proof, related) if inherits else Record())
     solver = Solver(settings, cache, locked, record_result)
     solved = Solved(Prover(conditions, settings), {}, Record())
     if not (found.broken or found.false):
