@@ -1,5 +1,7 @@
 """The lock files of the shipped proofs and of the gallery suffice without a search."""
 
+import shutil
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -14,7 +16,10 @@ SHIPPED = sorted(x.stem for x in (ROOT / "proofs/records").glob("*.lock"))
 GALLERY = sorted(
     f"docs/how_to/gallery/{x.stem}.py" for x in (ROOT / "docs/how_to/gallery").glob("*.lock")
 )
-BASES = ["nodes.abd", "nodes.lease", "nodes.multi_paxos", "nodes.paxos", "nodes.raft"]
+BASES = [
+    *("nodes.abd", "nodes.lease", "nodes.multi_paxos", "nodes.paxos", "nodes.raft"),
+    *("nodes.raft_members", "nodes.raft_register", "nodes.raft_snapshots"),
+]
 QUICK = ("nodes.lease", "nodes.paxos", "nodes.raft", "two_phase_commit_lemmas.py")
 
 
@@ -38,3 +43,18 @@ def test_a_record_is_up_to_date(target, monkeypatch):
         result = prove(proof, ProverSettings(), cache=False, locks=True)
         assert not result.unproved
         assert not result.is_lock_stale, advice
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_minimmit_is_proved_from_its_record_with_five_seeds(tmp_path):
+    """Without a record, its `agreement` has been proved with some seeds and not with others."""
+    trials = ROOT / "tests/data/paper_trials"
+    shutil.copy(trials / "minimmit_lemmas.lock", tmp_path)
+    with tarfile.open(trials / "release.tar.xz") as archive:
+        for name in ("minimmit.py", "minimmit_lemmas.py"):
+            (tmp_path / name).write_bytes(archive.extractfile(f"proved/{name}").read())
+    (found,) = find_proofs(str(tmp_path / "minimmit_lemmas.py"))
+    result = prove(found.proof, ProverSettings(seeds=4), cache=False, locks=True)
+    assert (result.code, result.is_lock_stale) == (0, False)
+    assert {x.stable for x in result.results.values()} == {None, (4, 4)}

@@ -13,6 +13,7 @@ from dataclasses import fields
 import msgspec
 
 from ....spec.lang.errors import SpecError
+from ....spec.lang.restriction import IMPORTED_FROM
 from ...backends.fol.fragment import LogicFragment
 from ...backends.fol.signature import EncodingOptions
 from ...induction.obligations.proof_obligations import VerificationConditions
@@ -52,8 +53,10 @@ class EarlierChecks:
     """The cache entry of one proof. Only checks that have passed are kept."""
 
     def __init__(self, conditions: VerificationConditions, *, enabled: bool) -> None:
+        # The key lacks the functions of rankings and witnesses, and the text of a TLA+ module.
+        is_covered = not (conditions.premises or conditions.proof.of in IMPORTED_FROM)
         try:
-            enabled = enabled and bool(package_source_digest()) and not conditions.premises
+            enabled = enabled and is_covered and bool(package_source_digest())
             self._key = hash_key_parts(_list_key_parts(conditions)) if enabled else ""
         except SpecError:  # an instance is wrong, which the search for vacuity reports
             enabled, self._key = False, ""
