@@ -157,11 +157,11 @@ class NodeGrowth:
         return NotApplicable(refusal or "no larger instance is allowed")
 
     def _give_first_answer(self, stops_early: Callable[[], bool]) -> bool:
-        if stops_early():
-            return True
         if (sampling := self.campaign.sampling).runs:
             runs = f"{pluralise(sampling.runs, 'sampled run')} on {sampling.describe_nodes()}"
             report_interim_answer(f"so far: no bug was found in {runs}; the check goes on")
+        if stops_early():
+            return True
         if self._jobs > 1 and self.is_compiled:
             self._translate_for_later_stages()
         return False

@@ -170,7 +170,7 @@ def test_a_written_model_that_fails_at_once_ends_the_sampling(shards, monkeypatc
     monkeypatch.setattr(models, "check", lambda x, **k: searches.append(x) or search(x, **k))
     result = run("check", write(RAFT.format(rule="True", nodes=3, terms=2, expect="None")))
     assert (result.exit_code, len(shards), len(searches)) == (12, 2, 1)
-    assert result.stderr.startswith("found: state_machine_safety violated in 16 steps in `m`")
+    assert "\nfound: state_machine_safety violated in 16 steps in `m`" in result.stderr
     assert "round 2: " in result.stdout
 
 
