@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from ...spec.lang.node import Node, durable_fields
 from ...spec.lang.nodes.life_cycle import field_hints, is_users
 from ...spec.lang.protocol import Protocol
+from ...spec.lang.source import annotated_names
 from .phrases import join_names
 
 __all__ = ["Override", "VariantChange", "change_of", "describe_difference"]
@@ -64,7 +65,8 @@ class VariantChange(NamedTuple):
         """Return the fields of a node that are no longer durable, each with a base that has it."""
         kept = durable_fields(self.own[0])
         pairs = ((name, x.__name__) for x in reversed(self.bases) for name in durable_fields(x))
-        return {name: base for name, base in pairs if name not in kept}
+        declared = {name for x in self.own for name in annotated_names(x)}  # and not by a base
+        return {name: base for name, base in pairs if name in declared and name not in kept}
 
     def list_changed_names(self) -> list[str]:
         is_node = issubclass(self.own[0], Node)

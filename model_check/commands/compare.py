@@ -10,12 +10,15 @@ import click
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model, sorts_of
+from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.restriction import dropped_properties
 from ..answers.ansi_colours import PLAIN, colouriser_for
 from ..answers.progress import Progress
+from ..answers.variant_change import change_of
 from ..checking.compare import base_protocol_of
-from ..discovery.discover import FoundModel, find_models
+from ..discovery.companions import is_feature
+from ..discovery.discover import SPEC, FoundModel, find_models
 from ..discovery.tla_model import (
     DiscoveredTlaModel,
     TlaModel,
@@ -161,6 +164,10 @@ def nearest_ancestor_in_target(mine: type[Protocol], target: str) -> type[Protoc
 def base_protocol_of_variant(mine: type[Protocol], target: str) -> type[Protocol]:
     """The protocol that a variant extends. **Errors** UsageError if it extends none."""
     if (base := base_protocol_of(mine)) is not None:
+        change = change_of(roles_of(mine)[0]) if is_feature(base) else None
+        if change is not None and not change.list_changed_names():  # it only combines features
+            plain = (x for x in mine.__mro__[1:] if x.__module__.startswith(f"{SPEC}.nodes.raft"))
+            return next(plain)
         return base
     raise UsageError(
         f"{mine.__name__} extends no protocol; name the one to compare it with: "
