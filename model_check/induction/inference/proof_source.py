@@ -126,7 +126,9 @@ class ProofSource:
         )
         return replace(made, instances=[adapt_model_to_proof(made, m) for m in start.instances])
 
-    def format_proof_file(self, folder: Path | None = None, *, is_proved: bool = False) -> str:
+    def format_proof_file(
+        self, folder: Path | None = None, *, is_proved: bool = False, is_open: bool = False
+    ) -> str:
         """Return a file in ``folder`` that defines the proof. It imports the protocol; one that was
         translated from TLA+ has no lasting file, so its text comes first."""
         of = self.start.proof.of
@@ -146,6 +148,8 @@ class ProofSource:
             f'"""Why {of.__name__} is safe: {MARK}\n\n'
             '`ballotproof prove` checks this file without searching.\n"""'
         )
+        if is_open:
+            doc = f'"""An unfinished proof of {of.__name__}: {MARK}\n"""'
         note = MYPY_NOTE if self.history or any(map(_tests_entry_for_none, self.lemmas)) else []
         head = [doc, "", *note, "from __future__ import annotations", ""]
         return "\n".join(

@@ -51,7 +51,8 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
             false = name_some([*made.refuted])
             yield f"  leaves out the lemmas that a reachable state violates: {false}"
         if others := [x for x in source.dropped if x not in made.refuted]:
-            yield f"  leaves out the lemmas that are false or not needed: {name_some(others)}"
+            names = name_some(others)
+            yield f"  leaves out the lemmas that the search did not prove or did not need: {names}"
     inferred = f"  {pluralise(len(source.lemmas), 'lemma')} inferred"
     unproved = ", but not proved" * bool(made.reason)
     if source.lemmas and details:

@@ -139,8 +139,9 @@ def write_inferred_proof(
             broken = [*made.unpreserved, *([made.obstacle.claim] if made.obstacle else [])]
             text, does = format_starter_file(source, broken), "answers each lemma that you add"
         else:
-            text = source.format_proof_file(path.parent, is_proved=made.code is ExitCode.HOLDS)
-            does = "checks it without searching"
+            is_proved = made.code is ExitCode.HOLDS
+            text = source.format_proof_file(path.parent, is_proved=is_proved, is_open=is_open)
+            does = "shows what is still open" if is_open else "checks it without searching"
         copy = replace_text(path, text)
     except OSError as error:
         raise UsageError(f"{path} cannot be written: {error.strerror}") from error
