@@ -95,8 +95,11 @@ core's messages, and receives the others only if it had flow control before a re
 PacedMessage = _flow.Message
 """The type to decode messages as, for a node with flow control."""
 PacedPrepare = _flow.Prepare
+"""The core's ``Prepare``, as a node with flow control sends it."""
 PacedPromise = _flow.Promise
+"""The core's ``Promise``, as a node with flow control sends it."""
 PacedMissing = _flow.Missing
+"""The core's ``Missing``, as a node with flow control sends it."""
 
 Config = Options
 """The timeouts, limits and defences of a node."""
