@@ -7,8 +7,9 @@ the HTML page and figures. It is a best effort for the reader, and no verdict de
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import groupby
 from pathlib import Path
 from types import FunctionType
 from typing import Any
@@ -24,7 +25,7 @@ from ...spec.lang.nodes.life_cycle import is_users
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import method_ast, span_of
 from .counterexample import Behaviour
-from .handler_replay import Departure, matters_in_step
+from .handler_replay import Departure, Impact, impact_in_step
 from .node_run import NodeRun
 from .variant_change import VariantChange, change_of, describe_difference
 
@@ -76,12 +77,12 @@ def find_cause_in_run(run: NodeRun) -> Cause | None:
     """The decisive step is the last in which the change makes a node do something else.
 
     A file may have a feature and a subclass that changes it. Then the subclass is the newer work,
-    so its methods come first.
+    so its methods come first. A slight impact counts only if its class has no plain one.
     """
     changes = [x for x in map(run.change_of, run.list_roles()) if x and x.list_changed_names()]
     found = [(number, x) for number, each in enumerate(run.departures) for x in each]
     found.sort(key=lambda pair: (pair[1].depth, -pair[0]))  # a helper stays before its caller
-    chosen = next((x for x in found if _matters(run, *x)), next(iter(found), None))
+    chosen = _choose_decisive(run, found)
     if chosen is None:
         return _summarise(changes[0]) if changes else None
     number, departure = chosen
@@ -126,11 +127,26 @@ def _find_only_helper(change: VariantChange, name: str) -> FunctionType | None:
     return found if isinstance(found, FunctionType) else None
 
 
-def _matters(run: NodeRun, number: int, departure: Departure) -> bool:
+def _choose_decisive(
+    run: NodeRun, found: Sequence[tuple[int, Departure]]
+) -> tuple[int, Departure] | None:
+    for _, of_class in groupby(found, key=lambda x: x[1].depth):
+        slight = None
+        for each in of_class:
+            if (impact := _impact(run, *each)) is Impact.PLAIN:
+                return each
+            if impact is Impact.SLIGHT and slight is None:
+                slight = each
+        if slight is not None:
+            return slight
+    return next(iter(found), None)
+
+
+def _impact(run: NodeRun, number: int, departure: Departure) -> Impact:
     step = run.behaviour.steps[number - 1]
     assert run.universe is not None, "without it, no step is marked"
     with run.universe:
-        return matters_in_step(departure, step.action, step.arguments, run.nodes[number - 1])
+        return impact_in_step(departure, step.action, step.arguments, run.nodes[number - 1])
 
 
 def _summarise(change: VariantChange, changed: list[str] | None = None) -> Cause:

@@ -13,6 +13,7 @@ import random
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stderr, redirect_stdout, suppress
+from enum import IntEnum
 from io import StringIO
 from pathlib import Path
 from types import CodeType, FrameType, FunctionType, MethodType
@@ -32,9 +33,10 @@ from .variant_change import Override, change_of
 
 __all__ = [
     "Departure",
+    "Impact",
     "Replayed",
     "Trial",
-    "matters_in_step",
+    "impact_in_step",
     "replay_step",
     "retake_steps",
     "trace_step",
@@ -112,26 +114,43 @@ def trace_step(
     return {}
 
 
-def matters_in_step(
+class Impact(IntEnum):
+    """How much a changed method alters a whole step."""
+
+    NONE = 0
+    """For example, the vote is refused for another reason anyway."""
+    SLIGHT = 1
+    """Only fields that the variant adds, and timers whose delays are ignored."""
+    PLAIN = 2
+
+
+def impact_in_step(
     departure: Departure, action: str, arguments: Mapping[str, Any], before: Mapping[Any, Any]
-) -> bool:
-    """Whether a step has another effect with the base's method in place of the changed one. A vote
-    that is refused for another reason anyway has not. True if that cannot be tried."""
+) -> Impact:
+    """Take a step with the changed method, and with the base's in its place. The impact is plain if
+    that cannot be tried."""
     with suppress(Exception, SystemExit), _without_side_effects():
-        results = []
+        results, essentials = [], []
         for is_restored in (False, True):
             node, recorder = _revive(before[arguments["node"]]), _Recorder(list(before))
             change, name = change_of(type(node)), departure.subject
             is_method = isinstance(inspect.getattr_static(node, name), FunctionType)
             if change is None or action == "restart" or not is_method:
-                return True
+                return Impact.PLAIN
             if is_restored:
                 vars(node)[name] = MethodType(change.list_overrides()[name].original, node)
             _take_step(node, action, arguments, recorder)
             vars(node).pop(name, None)
-            results.append((format_fields(node), recorder.effects))
-        return results[0] != results[1]
-    return True
+            fields, effects = format_fields(node), recorder.effects
+            results.append((fields, effects))
+            if getattr(node, "max_drift_percent", None) is None:
+                effects = [x for x in effects if not x.startswith("set timer ")]
+            owner = next(x for x in type(node).__mro__ if name in vars(x))
+            inherited = {y for x in owner.__bases__ for y in field_hints(x)}
+            essentials.append(({k: x for k, x in fields.items() if k in inherited}, effects))
+        if essentials[0] == essentials[1]:
+            return Impact.NONE if results[0] == results[1] else Impact.SLIGHT
+    return Impact.PLAIN
 
 
 class Trial(NamedTuple):

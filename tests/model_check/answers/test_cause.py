@@ -203,3 +203,17 @@ def test_a_method_that_only_adds_a_helper_points_to_that_helper():
 """
     cause = cause_in_json(variant(text))
     assert (cause["method"], cause["line"], cause["changed"]) == ("win_at_once", 8, ["on_request"])
+
+
+def test_a_later_change_that_only_keeps_a_note_is_not_blamed():
+    text = """class Mine(Voter):
+    has_won: bool = False
+
+    def may_vote(self, sender: Id) -> bool:
+        return True
+
+    def on_message(self, sender: Id, message: Ask | Vote) -> None:
+        super().on_message(sender, message)
+        self.has_won = 2 * len(self.votes) > len(Id)
+"""
+    assert cause_in_json(variant(text))["method"] == "may_vote"
