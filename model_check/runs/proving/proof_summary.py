@@ -24,15 +24,16 @@ def summarise_theorem(answer: ProofAnswer, saved_as: str | None = None) -> str:
     p = answer.result
     if answer.code is not ExitCode.HOLDS or p.scope is None:
         return ""
-    said = [_state_theorem(answer, p.scope), _state_assumptions(p.scope)]
+    said = [_state_theorem(answer, p.scope), _state_gaps(p.scope), _state_assumptions(p.scope)]
     return " ".join(filter(None, [*said, _name_files(answer, saved_as)]))
 
 
 def _state_theorem(answer: ProofAnswer, scope: ProofScope) -> str:
     p, protocol = answer.result, answer.found.proof.of
     stated = (x for x in p.conditions.goals if hasattr(protocol, x) and x not in scope.left_out)
-    names = [*dict.fromkeys([*stated, *p.proved_clauses])]
-    claim = f"the properties {join_names(names)} hold" if names else "the stated properties hold"
+    live = (x.goal.name for x in p.conditions.rankings)
+    names = [*dict.fromkeys([*stated, *live, *p.proved_clauses])]
+    claim = f"the properties {join_names(names)} hold" if names else "the goals of this proof hold"
     if len(names) == 1:
         claim = f"the property {names[0]} holds"
     elif len(names) > MOST_NAMED:
@@ -43,6 +44,12 @@ def _state_theorem(answer: ProofAnswer, scope: ProofScope) -> str:
     runs = "fair run" if scope.liveness else "run"
     size = join_names(sizes or ["every size"])
     return f"It is proved that {claim} in every {runs} of {subject}, for {size}."
+
+
+def _state_gaps(scope: ProofScope) -> str:
+    """That a state can be reached is no claim about every run, so it is not missed here."""
+    names = [name for name, kind in scope.left_out.items() if kind != "reachable"]
+    return f"The proof does not cover {join_names(names)}." if names else ""
 
 
 def _state_assumptions(scope: ProofScope) -> str:
@@ -56,7 +63,7 @@ def _state_assumptions(scope: ProofScope) -> str:
     if scope.network is not None:
         clauses.append(f"the network is {scope.network}")
     if scope.liveness:
-        clauses.append("runs are fair as the first line says")
+        clauses.append("runs meet the conditions of liveness in the first line")
     if others := [x for x in scope.contracts if x != "host"]:
         clauses.append(f"{join_names(others)} behave{'s' * (len(others) == 1)} as --details says")
     if "host" in scope.contracts:

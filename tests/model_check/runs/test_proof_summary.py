@@ -37,8 +37,9 @@ PROOFS = [Proof(name="p", protocol=Counter, of=Counter, goals=["positive"], inst
 
 @pytest.fixture
 def prove(tmp_path, monkeypatch):
-    def run(name, claim, *flags):
-        (tmp_path / name).write_text(COUNTER.replace("CLAIM", claim), "utf-8")
+    def run(name, claim, *flags, kind="invariant"):
+        text = COUNTER.replace("@invariant\n    def other", f"@{kind}\n    def other")
+        (tmp_path / name).write_text(text.replace("CLAIM", claim), "utf-8")
         result = CliRunner().invoke(main, ["prove", name, "--jobs", "1", *flags])
         return " ".join(result.stdout.split())
 
@@ -59,3 +60,8 @@ def test_the_sentences_name_only_what_is_proved(prove):
 def test_a_false_goal_gets_no_such_sentence(prove):
     said = prove("unsummed.py", "< 2")
     assert ("false: " in said, "It is proved" in said) == (True, False)
+
+
+def test_a_property_that_is_left_out_is_named(prove):
+    said = prove("left_out.py", "< 0", kind="eventually")
+    assert "for every size. The proof does not cover other. " in said
