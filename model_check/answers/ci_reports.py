@@ -95,6 +95,8 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     """What its counterexample has in common with near-identical ones."""
     cause: str = ""
     """The decisive step of the counterexample, in which a variant does what its base would not."""
+    is_partial: bool = False
+    """Whether it has passed after a budget of work, and is not known to hold."""
 
 
 def format_junit(entries: Sequence[ReportEntry]) -> str:
@@ -120,8 +122,8 @@ def format_junit(entries: Sequence[ReportEntry]) -> str:
                 failure.text = _truncate_middle(e.text, room)
             elif e.unearned:
                 ElementTree.SubElement(case, "skipped", message=e.headline)
-            if warnings := _list_warnings_of_pass(e):
-                ElementTree.SubElement(case, "system-out").text = "\n".join(warnings)
+            if notes := [*[e.headline] * e.is_partial, *_list_warnings_of_pass(e)]:
+                ElementTree.SubElement(case, "system-out").text = "\n".join(notes)
     ElementTree.indent(root)
     text = ElementTree.tostring(root, encoding="unicode")
     return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml_characters(text)}\n'

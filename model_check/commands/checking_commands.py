@@ -151,8 +151,7 @@ def check(steps: int | None = None, **given: Any) -> int:
     For node code, also sample long runs of larger clusters.
 
     Without a TARGET, the specs of [tool.ballotproof] in pyproject.toml are checked, or else all
-    quick shipped models, unless this folder has protocols of yours.
-    A model with an expected verdict, such as a known bug, must get it.
+    quick shipped models. A model with an expected verdict, such as a known bug, must get it.
 
     --threads, --memory, --disk, --checkpoint, --fingerprint and --hash-only imply --engine native
     for specifications in Python.

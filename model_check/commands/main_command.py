@@ -76,7 +76,7 @@ SHORT_HELP = {
     "check": {
         "--time TIME": "Stop after 90s, 5m or 1h.",
         "--effort FACTOR": "Sample more runs of node code, or fewer.",
-        "--size SORT=N": "Check another size, such as Server=5.",
+        "--size SORT=N": "Check another size, such as Id=5 for five nodes.",
         "--property NAME": "Check only this property.",
         "--strict": "Fail on a warning, such as code that never ran.",
         "--html FILE": "Write a page that steps through the counterexample.",
@@ -284,6 +284,9 @@ class CommandGroup(click.Group):
         try:
             return super().invoke(ctx)
         except click.NoSuchOption as error:
+            if error.option_name == "--nodes" and _has_option(error.ctx, "--size"):
+                message = "No such option '--nodes'; name the type of the ids, as in --size Id=5"
+                raise click.UsageError(message, error.ctx) from None
             if tlc_option is None:
                 raise
             message = f"{tlc_option} is an option of TLC; write {TLC_OPTIONS[tlc_option]}"
@@ -401,3 +404,7 @@ def main() -> None:
     A TARGET is a model, a module, a protocol class, a folder such as broken, a pattern with * in
     it, or a file with or without ::Class.
     """
+
+
+def _has_option(ctx: click.Context | None, name: str) -> bool:
+    return ctx is not None and any(name in x.opts for x in ctx.command.params)

@@ -196,7 +196,7 @@ def run_check(options: Options) -> int:
     """``ballotproof check``."""
     options = _add_real_cores(default_to_project(options))
     if not (options.targets or options.every_model):
-        _ask_for_own_protocols()
+        _name_own_protocols()
     if options.checkpoint is not None and options.begun_in is None:
         from ..tla.model.module_lookup import folders_in_tla_path  # noqa: PLC0415  # loads the parser
 
@@ -207,11 +207,8 @@ def run_check(options: Options) -> int:
     return build_check_runner(options).run()
 
 
-def _ask_for_own_protocols() -> None:
-    """Whoever has protocols in this folder means those, and not the shipped ones.
-
-    **Errors** UsageError, which names them.
-    """
+def _name_own_protocols() -> None:
+    """Whoever has protocols in this folder probably means those, and not the shipped ones."""
     from ..discovery import specification_files as files  # noqa: PLC0415  # only without a target
 
     own = [
@@ -223,10 +220,11 @@ def _ask_for_own_protocols() -> None:
     ]
     if own:
         more = f", and {len(own) - MOST_SUGGESTED} more" if own[MOST_SUGGESTED:] else ""
-        raise UsageError(
-            f"name what to check; this folder has {', '.join(own[:MOST_SUGGESTED])}{more}\n"
-            f"  next: {join_words(['ballotproof', 'check', own[0]])}\n"
-            "  `ballotproof list` names the shipped protocols, and --all checks all of them"
+        echo_wrapped(
+            "note: without a target, only the shipped protocols are checked; "
+            f"this folder has {', '.join(own[:MOST_SUGGESTED])}{more}\n"
+            f"  to check yours: {join_words(['ballotproof', 'check', own[0]])}",
+            err=True,
         )
 
 

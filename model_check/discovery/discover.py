@@ -515,6 +515,16 @@ def _did_you_mean(word: str, known: Iterable[str]) -> str:
 
 
 # ------------------------------------------------------------------------------ in one module
+def _find_extended_library(module: ModuleType) -> str | None:
+    """Return ``raft`` or ``paxos`` if a class of the module extends that library's ``Node``."""
+    classes = [x for x in vars(module).values() if isinstance(x, type)]
+    for name in ("raft", "paxos"):
+        node = getattr(sys.modules.get(f"ballotproof.{name}"), "Node", None)
+        if any(node in x.__mro__[1:] for x in classes):
+            return name
+    return None
+
+
 def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     shown, module = _import_target(place)
     models = _read_and_validate_models(module, shown)
@@ -541,6 +551,11 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
         error = Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=place)
         for base in filter(is_node_class, vars(module).values()):
             raise error.advised(f"a variant extends its base, as in `class Mine({base.__name__}):`")
+        if library := _find_extended_library(module):
+            raise error.advised(
+                f"ballotproof.{library} is for programs, and cannot be checked; "
+                f"a variant extends the node class of ballotproof.spec.nodes.{library}"
+            )
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
     with_models = {f.model.protocol for f in models}
     extended = protocols_extended_by(protocols)

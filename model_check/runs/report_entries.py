@@ -21,7 +21,15 @@ from ..answers.node_steps import find_handler
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import format_full_report, outline_of_counterexamples
-from ..answers.verdict import ExitCode, Unknown, Verdict, headline, holds_vacuously, warnings_of
+from ..answers.verdict import (
+    ExitCode,
+    Unknown,
+    Verdict,
+    has_spent_budget,
+    headline,
+    holds_vacuously,
+    warnings_of,
+)
 from ..discovery.discover import FoundModel, FoundProof
 from ..discovery.specification_files import has_matching_cfg_file
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
@@ -107,6 +115,7 @@ def _check_model_as_entry(
         at=at,
         cross_checked=verdict.evidence.cross_checked,
         unearned=holds_vacuously(verdict),
+        is_partial=has_spent_budget(verdict),
         warnings=tuple(x.message for x in warnings_of(verdict)),
         out_of_memory=isinstance(verdict, Unknown) and verdict.why is StopReason.MEMORY,
         outline=outline_of_counterexamples(result),

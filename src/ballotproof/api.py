@@ -186,7 +186,8 @@ def verify(
 ) -> Result:
     """:func:`check` for tests: return the result only if every property holds. Vacuity, such as a
     dead action, raises a ``UserWarning``, which pytest shows. Unlike there, ``grow`` is true by
-    default, so your node code is always sampled.
+    default, so your node code is always sampled. A model that expects ``NoViolationFound()`` also
+    passes if its budget of work finds no violation.
 
     **Errors** AssertionError with the counterexample if a property is violated, or with the
     progress of the search if it ended early; and those of :func:`check`.

@@ -100,6 +100,7 @@ def test_an_error_in_a_constant_on_the_command_line_has_no_location(constant: st
         ("Flag", "did you mean Flag.tla?"),
         ("Flag.tla -config Flag.cfg", "-config is an option of TLC; write --config FILE"),
         ("-workers 2 Flag.tla", "write --threads N"),
+        ("Flag.tla --nodes 5", "as in --size Id=5"),
         ("Flag.tla -x", "No such option"),
         ("Flag.tla --every 1m", "error: --every is the time between checkpoints; add --checkpoint"),
         ("Flag.tla --engine interpret --disk states", "error: --disk is for the engine native;"),

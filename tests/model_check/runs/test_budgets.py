@@ -3,6 +3,7 @@
 import json
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
@@ -10,6 +11,7 @@ from click.testing import CliRunner
 from ballotproof import verify
 from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.commands import run_models
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.explore.cpu_limit import CpuLimit
 from ballotproof.model_check.explore.search import LimitReached, SearchProgress
@@ -194,13 +196,28 @@ def test_one_share_covers_all_stages_and_never_falls(monkeypatch):
     assert {"sampling", "contract"} <= {x for _, x in shown}
 
 
-def test_without_a_target_the_protocols_of_the_folder_are_named():
-    file = counters()
+def test_without_a_target_the_protocols_of_the_folder_are_named(monkeypatch):
+    """The shipped models are still checked, since a script may rely on that."""
+    file, asked = counters(), []
+    runner = SimpleNamespace(run=lambda: 0)
+    monkeypatch.setattr(run_models, "build_check_runner", lambda x: asked.append(x) or runner)
     result = run("check")
-    assert (result.exit_code, f"next: ballotproof check {file}" in result.stderr) == (64, True)
+    assert (result.exit_code, [[*x.targets] for x in asked], result.stdout) == (0, [[]], "")
+    assert f"to check yours: ballotproof check {file}" in result.stderr
+
+
+def test_junit_tells_a_partial_search_from_a_complete_one():
+    assert run("ci", counters(), "--junit", "out.xml", "--jobs", "1").exit_code == 0
+    said = "<system-out>no violation found in a partial search</system-out>"
+    assert said in Path("out.xml").read_text("utf-8")
 
 
 def test_the_wait_after_a_failure_also_ends_within_the_first_state():
     CpuLimit(0)(SearchProgress())  # the model is still being read
     with pytest.raises(LimitReached):
         CpuLimit(0)(SearchProgress(states=0, work=5.0))
+
+
+def test_a_subclass_of_the_library_for_programs_is_pointed_to_the_base():
+    result = run("check", write("from ballotproof.paxos import Node\nclass Mine(Node): ...\n"))
+    assert (result.exit_code, "ballotproof.spec.nodes.paxos" in result.stderr) == (65, True)
