@@ -47,9 +47,13 @@ def _state_theorem(answer: ProofAnswer, scope: ProofScope) -> str:
 
 
 def _state_gaps(scope: ProofScope) -> str:
-    """That a state can be reached is no claim about every run, so it is not missed here."""
-    names = [name for name, kind in scope.left_out.items() if kind != "reachable"]
-    return f"The proof does not cover {join_names(names)}." if names else ""
+    """That a state can be reached is no claim about every run, so no proof covers it."""
+    reachable = [name for name, kind in scope.left_out.items() if kind == "reachable"]
+    others = [x for x in scope.left_out if x not in reachable]
+    said = [f"The proof does not cover {join_names(others)}."] if others else []
+    if reachable:
+        said.append(f"Whether some run reaches {join_names(reachable)} is left to `check`.")
+    return " ".join(said)
 
 
 def _state_assumptions(scope: ProofScope) -> str:

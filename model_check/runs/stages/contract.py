@@ -15,6 +15,10 @@ from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Tu
 from ..settings import effort_from_options
 from ..variant_checks.subject import Subject
 
+MEANINGS = {
+    "order": "between restarts, a node applies each index once, and in order",
+    "validity": "a node applies only commands that were submitted",
+}
 TO_ACCEPT = 'to accept that, declare the contract `.without("{}")`'
 
 
@@ -72,6 +76,7 @@ def _check_clauses(subject: Subject, turn: Turn, models: list[FoundModel]) -> Ou
     said += [f"{x} holds, since commands come only from requests" for x in plan.evident]
     if said:
         turn.covered.append(f"contract: {'; '.join(said)}")
+    turn.covered += [f"  {x}: {MEANINGS[x]}" for x in (*sampled, *plan.evident) if x in MEANINGS]
     for clause, reason in left_out.items():
         return CannotRun(f"no monitor of {clause} fits: {reason}", TO_ACCEPT.format(clause))
     return Passed() if any(plan) else NotApplicable("its clauses are dropped")

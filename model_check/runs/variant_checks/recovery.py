@@ -164,7 +164,7 @@ def _test_instance(
         turn.refute(refuted_by(ModelResult(found, None, _explain_crash(model, failure))))
         return
     nodes = pluralise(Growth(model).count_nodes(model), "node")
-    line = f"no stall on a clock in {count:,} recoveries of {nodes}"
+    line = f"no stall on a clock (with real delays) after faults, in {count:,} runs of {nodes}"
     if stall is not None:
         keep(stall)
     elif line not in turn.covered:

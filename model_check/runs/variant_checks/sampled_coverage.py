@@ -16,10 +16,10 @@ MOST_MEASURES, MOST_LINES = 8, 6
 
 
 def describe_extent(extent: Mapping[str, int]) -> Iterator[str]:
-    """Yield a line such as ``the most in one run: term = 9, len(log) = 4, 6 times Submit``."""
+    """Yield a line such as ``single runs reached up to: term = 9, 6 times Submit``."""
     measures = [text.format(number) for text, number in extent.items()]
     if measures:
-        yield f"the most in one run: {', '.join(measures[-MOST_MEASURES:])}"
+        yield f"single runs reached up to: {', '.join(measures[-MOST_MEASURES:])}"
 
 
 def _format_places(spans: Iterable[Span]) -> str:

@@ -65,3 +65,5 @@ def test_a_false_goal_gets_no_such_sentence(prove):
 def test_a_property_that_is_left_out_is_named(prove):
     said = prove("left_out.py", "< 0", kind="eventually")
     assert "for every size. The proof does not cover other. " in said
+    said = prove("reached.py", "> 1", kind="reachable")
+    assert "for every size. Whether some run reaches other is left to `check`. " in said

@@ -38,7 +38,8 @@ def test_the_goal_of_a_base_is_tested_beside_a_further_role(tmp_path, condition,
     found = Turn(Deadline(None), {})
     outcome = run(Subject(find_models(str(file)), Options(effort=0.5)), found)
     assert type(outcome) is (Refuted if stalls else Passed)
-    assert found.covered == ["no stall on a clock in 120 recoveries of 3 nodes"] * (not stalls)
+    said = "no stall on a clock (with real delays) after faults, in 120 runs of 3 nodes"
+    assert found.covered == [said] * (not stalls)
 
 
 @pytest.mark.parametrize("jobs", [1, 2])

@@ -118,7 +118,8 @@ def test_the_contract_passes_only_if_its_sampling_does(script, sampled, outcome,
     stub(monkeypatch, node_growth, NodeGrowth=Mock(**{"sample.return_value": sampled}))
     monkeypatch.setattr(contract, "replace", Mock())
     assert contract.run(new_subject({"contract": Mock()} | script), turn := new_turn()) == outcome
-    assert turn.covered == ["contract: no sampled run breaks order"] * (outcome == Passed())
+    said = ["contract: no sampled run breaks order", f"  order: {contract.MEANINGS['order']}"]
+    assert turn.covered == said * (outcome == Passed())
     assert turn.refuted == (REFUTED if outcome == REFUTED else None)
     assert ("order" in turn.items) == isinstance(outcome, Passed | NotApplicable)
 
