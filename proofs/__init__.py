@@ -13,6 +13,7 @@ __all__: list[str] = []
 
 INTERNAL = (
     "replicated_log",
+    "nodes.features",
     "nodes.hints",
     "impl.arguments",
     "impl.hosts",

@@ -305,6 +305,8 @@ def find_proofs(target: str, *, keep_imported: bool = False) -> list[FoundProof]
     pattern, _, slug = left.lower().partition("/")
     if (private := _TARGETS.PROGRESS.get(left.lower())) is not None:
         return [FoundProof(pattern, x.proof) for x in shipped_proofs([private])]
+    if pattern.startswith("nodes.features."):  # those are loaded only by name
+        modules += (f"nodes.features.{x}" for x in shipped_modules(f"{PROOFS}.nodes.features"))
     named = [m for m in modules if _matches_module(pattern, m)]
     found = shipped_proofs(named or None)
     if named:

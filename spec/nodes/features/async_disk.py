@@ -131,3 +131,5 @@ MODELS = [
         expect=Holds(),
     ),
 ]
+
+COMPANIONS = {AsyncDiskCluster: {"proof": "ballotproof.proofs.nodes.features.async_disk"}}

@@ -172,6 +172,26 @@ def test_all_features_pass_together(names, tmp_path):
     assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
 
 
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    "names",
+    [["PreVote"], ["CheckQuorum"], ["Transfer"], ["AsyncApply"], ["CheckQuorum", "AsyncDisk"]],
+    ids="+".join,
+)
+def test_a_class_with_features_is_proved(names, tmp_path):
+    code, said = run_on(combine(*names), tmp_path, "prove")
+    assert (code, "proved for every size" in said) == (0, True), said
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_a_bug_of_the_disk_is_refuted_in_spite_of_its_record(tmp_path):
+    text = next(x for x in BUGS if "flush_race" in x.stem).read_text("utf-8")
+    code, said = run_on(text, tmp_path, "prove")
+    assert code == 12, said
+
+
 def test_each_feature_has_two_known_bugs_with_their_reports():
     for module in map(MODULES.get, FEATURES):
         texts = [x.read_text("utf-8") for x in BUGS if x.stem.startswith(module)]
