@@ -7,20 +7,22 @@ from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field, replace
 
+from ....spec.lang.assumed_majorities import assumed_majorities
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
-from ....spec.lang.model import Model, evaluate_assumptions
+from ....spec.lang.model import Model, constants_of, evaluate_assumptions, sorts_of
 from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
-from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.nodes.description import is_cluster, roles_of
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
 from ....spec.lang.reflection_cache import caching_reflection
+from ....spec.lang.values import SubsetOf
 from ...discovery.companions import companions_of
 from ...discovery.copied_bases import is_rebound
 from ..bounded.finite_instance import adapt_model_to_proof
 from ..obligations.proof_obligations import VerificationConditions, generate_obligations
 from ..proof_reuse import combine_proof_with_variant, find_existing_proof, inherit_solver_hints
-from .compile_subclasses import load_source_as_module
+from .compile_subclasses import load_source_as_module, protocol_types_by_name
 from .overrides import Override, ghost_updates_for
 from .restated_lemmas import restate_lemmas
 
@@ -181,6 +183,19 @@ def _restate_base_lemmas(proof: Proof, known: Proof) -> StartingProof:
     return replace(start, proof=inherit_solver_hints(known, start.proof))
 
 
+def _can_join(start: StartingProof, lemmas: type[Protocol]) -> bool:
+    """Whether a further class of lemmas has a name of its own in the proof's source, needs no
+    sort or constant that the instances lack, and does not narrow the theorem to majorities."""
+    protocol = start.proof.protocol
+    named = (*start.bases, *roles_of(protocol))
+    return (
+        lemmas.__name__ not in {*protocol_types_by_name(protocol), *(x.__name__ for x in named)}
+        and all(issubclass(x, SubsetOf) for x in {*sorts_of(lemmas)} - {*sorts_of(protocol)})
+        and constants_of(lemmas).keys() <= constants_of(protocol).keys()
+        and {*assumed_majorities(lemmas)} <= {*assumed_majorities(protocol)}
+    )
+
+
 def _add_lemmas_of_mixins(start: StartingProof, first: Proof) -> StartingProof:
     """Also extend the proof of each other base that none of the chosen proofs is about, if it fits
     with them. ``class Mine(A, B)`` then gets ``class MineProof(AProof, BProof, Mine)``."""
@@ -190,6 +205,8 @@ def _add_lemmas_of_mixins(start: StartingProof, first: Proof) -> StartingProof:
             continue
         with suppress(SpecError, Unsupported):
             if (known := find_existing_proof(base)) is None or is_rebound(known.protocol):
+                continue
+            if not _can_join(start, known.protocol):
                 continue
             lemmas = [x.protocol for x in (*chosen, known)]
             combined = combine_proof_with_variant(lemmas[0], first.of, mine, lemmas[1:])

@@ -139,3 +139,47 @@ def test_the_lemmas_of_two_mixins_are_combined(tmp_path):
     assert [x.__name__ for x in start.bases] == ["LeftProof", "RightProof", "BothCluster"]
     result = prove(start.proof, ProverSettings(), cache=False)
     assert (result.code, {"left_lemma", "right_lemma"} <= result.needed_invariants) == (0, True)
+
+
+HEAD, LEMMA = "class RightProof(RightCluster):\n", "right_source == 0 for x in Id"
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        {"RightProof": "LeftProof"},
+        {"RightProof": "BothCluster"},
+        {"RightProof": "Both"},
+        {HEAD: f"{HEAD}    top = Const[int]()\n"},
+        {HEAD: f"class Tag(Sort): ...\n\n\n{HEAD}", LEMMA: f"{LEMMA} for _ in Tag"},
+        {HEAD: f"class Q(QuorumOf[Id]): ...\n\n\n{HEAD}    most = Majorities(Q)\n"},
+    ],
+    ids=[
+        "name of the first",
+        "name of the cluster",
+        "name of the node",
+        "constant",
+        "sort",
+        "majorities",
+    ],
+)
+def test_a_mixin_whose_lemmas_cannot_be_added_is_left_to_inference(tmp_path, edits):
+    right = MIXIN.format("Right", "right")
+    for old, new in edits.items():
+        right = right.replace(old, new)
+    head = "from ballotproof.spec.lang.assumed_majorities import Majorities\n"
+    head += "from mixin_base import *\n\nMODELS, PROOFS = [*MODELS], []\n"
+    files = {
+        "mixin_base": MIXINS,
+        "mixin_left": head + MIXIN.format("Left", "left"),
+        "mixin_right": head + right,
+        "mixin_both": "from mixin_left import Left\nfrom mixin_right import Right\n\n\n"
+        "class Both(Left, Right): ...\n",
+    }
+    for name, text in files.items():
+        (tmp_path / f"{name}.py").write_text(text, "utf-8")
+    code, said = run_here(["prove", "mixin_both.py", "--jobs=1", "--write=saved.py"], tmp_path)
+    assert code == 0, said
+    assert "(LeftProof, BothCluster):" in (tmp_path / "saved.py").read_text("utf-8")
+    code, said = run_here(["prove", "saved.py", "--jobs=1"], tmp_path)
+    assert code == 0, said
