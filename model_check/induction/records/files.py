@@ -13,13 +13,22 @@ from pathlib import Path
 from ....spec.lang.errors import UsageError, shown_path
 from ....spec.lang.proof import Proof
 from ...native.machine.cache import hash_key_parts
-from ...support.text_files import write_text
+from ...support.text_files import replace_text, write_text
 from ..solving.cache import JsonCache
-from .format import MOST_BYTES, Parts, Record, UnreadableRecordError, format_lock, parse_lock
+from .format import (
+    FORMAT,
+    MOST_BYTES,
+    Parts,
+    Record,
+    UnreadableRecordError,
+    format_lock,
+    parse_lock,
+)
 
 __all__ = [
     "RecordCache",
     "find_lock_file",
+    "is_lock_file",
     "read_inherited_record",
     "read_lock",
     "read_own_record",
@@ -33,6 +42,15 @@ SUFFIX = ".lock"
 def find_lock_file(proof: Proof) -> Path | None:
     """Return where the record of a proof is saved; None if the proof is not written in a file."""
     return _lock_beside(proof.span.file) if proof.span is not None else None
+
+
+def is_lock_file(file: Path) -> bool:
+    """Whether a file is one of ours, even if damaged. The ``uv.lock`` beside ``uv.py`` is not."""
+    with suppress(OSError):
+        if file.is_file():
+            with file.open("rb") as stream:
+                return f'"{FORMAT}"'.encode() in stream.read(1 << 12)
+    return False
 
 
 def _file_of(cls: type) -> str:
@@ -87,21 +105,23 @@ def _list_inherited_records(proof: Proof) -> Iterator[Record]:
                     yield record
 
 
-def write_lock(proof: Proof, record: Record) -> Path:
-    """Save a record, and keep those of the file's other proofs. **Errors** UsageError."""
+def write_lock(proof: Proof, record: Record) -> tuple[Path, Path | None]:
+    """Save a record, and keep those of the file's other proofs. Return the file, and a copy of it
+    if its old contents were not understood. **Errors** UsageError."""
     if (file := find_lock_file(proof)) is None:
         raise UsageError(f"the proof `{proof.name}` is not in a Python file; leave out --lock")
+    own = {_key_of(proof): record}
     try:
         records = read_lock(file)
     except UnreadableRecordError:
-        records = {}
-        with suppress(OSError), file.open("rb") as stream:  # such as the `uv.lock` beside `uv.py`
-            if (start := stream.read(1 << 12)) and b"ballotproof record" not in start:
+        with suppress(OSError):  # the copy reports it
+            if not is_lock_file(file) and file.stat().st_size:
                 raise UsageError(
                     f"{shown_path(str(file))} is not a lock file of ballotproof; move it away"
                 ) from None
-    write_text(file, format_lock(records | {_key_of(proof): record}), folders=True)
-    return file
+        return file, replace_text(file, format_lock(own))
+    write_text(file, format_lock(records | own), folders=True)
+    return file, None
 
 
 class RecordCache:

@@ -13,6 +13,7 @@ from typing import Annotated, Literal
 import msgspec
 
 __all__ = [
+    "FORMAT",
     "MOST_BYTES",
     "MOST_STEPS",
     "Part",

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ....spec.lang.errors import UsageError, shown_path
 from ....spec.lang.proof import Proof
 from ...answers.phrases import pluralise
-from ...induction.records.files import find_lock_file, read_lock, write_lock
+from ...induction.records.files import find_lock_file, is_lock_file, read_lock, write_lock
 from ...induction.records.format import UnreadableRecordError
 from ..options import Options
 from .prove import ProofResult
@@ -38,16 +38,17 @@ def save_lock(proof: Proof, result: ProofResult) -> str:
         return "no lock file is written, since the proof is not finished"
     if not (result.conditions.is_argument or result.conditions.by_search):
         return "no lock file is written, since the prover of written arguments does not prove this"
-    record, name = result.record, shown_path(str(write_lock(proof, result.record)))
-    parts = [x for own in record.queries.values() for x in own.values()]
-    line = f"wrote {name}: the instances of {pluralise(len(parts), 'subgoal')}"
-    without = sum(x.steps is None for x in parts)
-    return f"{line}, except {without} of which it has only the lemmas" if without else line
+    file, copy = write_lock(proof, result.record)
+    parts = [x for own in result.record.queries.values() for x in own.values()]
+    line = f"wrote {shown_path(str(file))}: the instances of {pluralise(len(parts), 'subgoal')}"
+    if without := sum(x.steps is None for x in parts):
+        line += f", except {without} of which it has only the lemmas"
+    return line if copy is None else f"{line}; its old contents are in {shown_path(str(copy))}"
 
 
 def describe_stale_lock(proof: Proof, result: ProofResult) -> Iterator[str]:
     """Yield a line if a finished proof has a lock file that did not suffice in this run."""
-    if result.scope is None or (file := find_lock_file(proof)) is None:
+    if result.scope is None or (file := find_lock_file(proof)) is None or not is_lock_file(file):
         return
     try:
         read_lock(file)

@@ -8,7 +8,7 @@ from ....spec.lang.nodes.description import roles_of
 from ...answers.phrases import join_names
 from ...answers.verdict import ExitCode
 from ...induction.proof_scope import ProofScope
-from ...induction.records.files import find_lock_file
+from ...induction.records.files import find_lock_file, is_lock_file
 from ...support.shell import quote_word
 from .proofs import ProofAnswer
 
@@ -81,7 +81,7 @@ def _name_files(answer: ProofAnswer, saved_as: str | None) -> str:
         return f"To cite it, name {answer.found.identity} and this version of ballotproof."
     if answer.inference is None:
         lock = find_lock_file(answer.found.proof)
-        record = f", {lock.name}" if lock is not None and lock.is_file() else ""
+        record = f", {lock.name}" if lock is not None and is_lock_file(lock) else ""
         return f"To cite it, keep {file}{record} and the files that it imports."
     if saved_as is not None:
         return f"To cite it, keep {saved_as} and {file}."

@@ -87,6 +87,18 @@ def test_a_damaged_file_is_named_and_the_search_runs(folder, lock):
     code, said = prove(folder, LEMMAS)
     assert code == 0
     assert "relay.lock is ignored, because it is damaged; to renew it, add --lock" in said
+    code, said = prove(folder, LEMMAS, "--lock")
+    assert (code, "its old contents are in relay.lock.bak" in " ".join(said.split())) == (0, True)
+    assert (folder / "relay.lock.bak").read_text("utf-8") == lock[:-9]
+
+
+def test_the_lock_file_of_another_program_is_neither_named_nor_replaced(folder):
+    text = "# not a ballotproof record\nversion = 1\n"
+    (folder / "relay.lock").write_text(text, "utf-8")
+    code, said = prove(folder, LEMMAS)
+    assert (code, "relay.lock" in said) == (0, False)
+    assert prove(folder, LEMMAS, "--lock")[0] == 64
+    assert (folder / "relay.lock").read_text("utf-8") == text
 
 
 def test_only_a_whole_finished_proof_is_saved_and_no_other_file_is_replaced(folder, lock):
