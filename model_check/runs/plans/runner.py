@@ -70,7 +70,7 @@ class Runner:
                 continue
             self.records[:] = [x for x in self.records if x.name != stage.name]
             if reason := self._why_not_run(stage):
-                self.records.append(Record(stage.name, NotApplicable(reason)))
+                self.records.append(self._skip(stage, reason))
                 continue
             for record in self._take_turn(stage):
                 self.records.append(record)
@@ -105,6 +105,14 @@ class Runner:
                 return outcome.reason
         return ""
 
+    def _skip(self, stage: Stage, reason: str) -> Record:
+        """If the verdict stays open, the work of an earlier row is the best evidence there is."""
+        is_open = any(isinstance(x.outcome, Open) and x.outcome.is_final for x in self.records)
+        is_refuted = any(isinstance(x.outcome, Refuted) for x in self.records)
+        if is_open and not is_refuted and (covered := self._covered_early.get(stage.name)):
+            return Record(stage.name, CutShort(), tuple(covered))
+        return Record(stage.name, NotApplicable(reason))
+
     def _take_turn(self, stage: Stage) -> list[Record]:
         turn, start_s = Turn(stage.budget(self._deadline), self.outcomes), time.monotonic()
         outcome = self._call(stage, turn)
@@ -112,7 +120,7 @@ class Runner:
             turn.refute(outcome)
         is_late = isinstance(outcome, CutShort) and not outcome.is_interrupt
         if stage.is_early and turn.refuted is None and (is_late or _is_users_error(outcome)):
-            self._covered_early[stage.name] = turn.covered
+            self._covered_early[stage.name] = turn.covered if is_late else []
             return []  # the stages between the two rows report such an error better
         if is_late:
             turn.covered = turn.covered or self._covered_early.get(stage.name, [])

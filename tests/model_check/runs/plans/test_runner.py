@@ -194,3 +194,21 @@ def test_no_fault_in_any_stage_of_a_real_plan_passes_strict(plan, decisive):
     for stage, fault in product(plan, ("crash", "late", "refusal", "cannot", "nothing", "ctrl-c")):
         is_harmless = stage.is_optional and fault == "late"
         assert (verdict({decisive: "holds", stage.name: fault}) == 0) == is_harmless, (stage, fault)
+
+
+@pytest.mark.parametrize("strict", [False, True])
+def test_an_open_verdict_keeps_what_a_stage_had_checked_before_its_time_ran_out(strict):
+    def sample(_, turn):
+        turn.covered.append("sampled: 5 runs")
+        raise TimeoutError
+
+    unfinished = Open("it did not end", code=ExitCode.LIMIT, is_final=True)
+    plan = [
+        Stage("sampling", sample, is_early=True),
+        Stage(WRITTEN, lambda *_: unfinished),
+        Stage("sampling", sample),
+    ]
+    (runner := Runner(plan, None, Deadline(None))).run()
+    last = describe_stage(runner.records[-1])
+    assert (last.status.value, last.covered) == ("cut short", ("sampled: 5 runs",))
+    assert judge(runner.records, strict=strict).code is ExitCode.LIMIT
