@@ -22,6 +22,7 @@ extensions = [
     "sphinx_reredirects",
     "protocol_pages",
     "proof_pages",
+    "gallery_pages",
     "figures",
     "benchmark_tables",
     "command_help",

@@ -10,7 +10,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
-GENERATED = {DOCS / "protocols": ROOT / "spec", DOCS / "proofs": ROOT / "proofs"}
+GENERATED = {
+    DOCS / "protocols": ROOT / "spec",
+    DOCS / "proofs": ROOT / "proofs",
+    DOCS / "gallery": DOCS / "how_to" / "gallery",
+}
 """Folders of pages that the build writes, and what it makes them of."""
 
 FENCE = re.compile(r"^(?P<ticks>`{3,}|:{3,})(?P<info>.*)$")

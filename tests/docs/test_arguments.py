@@ -2,11 +2,16 @@
 
 import re
 import shutil
+import sys
 
 import pytest
 
 from .command import run_here
 from .pages import DOCS, texts
+
+sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
+
+import gallery_pages
 
 HOW_TO = DOCS / "how_to"
 
@@ -41,6 +46,20 @@ def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
         lines = re.findall(r"(?m)^ {2,4}[a-z].*", text)
         assert len(lines) >= 4
         assert (result, [x for x in lines if x not in said]) == (code, []), said
+
+
+def test_each_page_of_the_gallery_has_its_theorem_every_lemma_and_the_protocol():
+    pages = {path.stem: text for path, text in gallery_pages.pages().items()}
+    assert pages.keys() == TWINS.keys()
+    for name, page in pages.items():
+        protocol, proof = (
+            (HOW_TO / f"gallery/{name}{end}.py").read_text("utf-8") for end in ("", "_lemmas")
+        )
+        lemmas = re.findall(r"(?s)@lemma.*?def (\w+)", proof)
+        assert re.findall(r"(?m)^\*\*(\w+)\*\* &ensp; \w", page) == lemmas
+        assert protocol[protocol.index("\nclass ") :] in page
+        theorem = re.search(r"(?s)\*\*Theorem\.\*\*(.+?)\*\*Idea\.\*\*", page)[1]
+        assert re.findall(r"`(\w+)`", theorem) == re.findall(r"@invariant\s+def (\w+)", protocol)
 
 
 @pytest.mark.slow

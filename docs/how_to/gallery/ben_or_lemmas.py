@@ -1,4 +1,13 @@
-"""Why Ben-Or's protocol is safe: after a decision, everyone reports the decided bit."""
+"""Why Ben-Or's protocol is safe: after a decision, everyone reports the decided bit.
+
+**Theorem** All processes decide the same bit (`agreement`). The proof covers every outcome of the
+coins, and says nothing about termination.
+
+**Idea** A process proposes a bit only if a majority has reported it, so the proposals of a round
+name at most one bit. A decision needs a majority of such proposals. No majority has then abstained,
+so nobody tosses a coin, and everyone reports that bit in the next round. By induction on the round,
+no other bit is reported or proposed again.
+"""
 
 from ben_or import Bit, Consensus, Proc, Proposal, Report, Waiting, most
 

@@ -1,4 +1,13 @@
-"""Why CASPaxos is safe: a later proposal descends from a chosen one."""
+"""Why CASPaxos is safe: a later proposal descends from a chosen one.
+
+**Theorem** A version of the register has one value (`one_value_per_version`).
+
+**Idea** A proposal is *chosen* if a majority has voted for it, and only chosen contents are
+acknowledged. A later proposer hears from a majority, which shares an acceptor with that one. So the
+last vote of which it learns is for the chosen proposal, or for one in between. It proposes those
+contents, or others of a higher version. By induction on the ballot, each later proposal has the
+chosen contents or a higher version.
+"""
 
 from caspaxos import Accept, Accepted, Ballot, CasRegister, Contents, Host, Prepared, above
 

@@ -1,4 +1,13 @@
-"""Why the virtual log is safe: the next loglet begins after all that this one has acknowledged."""
+"""Why the virtual log of Delos is safe: each loglet begins after what the last one acknowledged.
+
+**Theorem** A position of the log has one command (`one_command_per_position`). The protocol has
+three roles: clients, servers and a metastore.
+
+**Idea** Within a loglet, only the sequencer issues entries, one for each offset. An entry is
+acknowledged once a majority has stored it. A client extends the chain only after a majority has
+sealed the last loglet, and starts the next beyond their tails. The two majorities share a server,
+whose tail no longer moves. So each acknowledged entry lies before the next loglet.
+"""
 
 from delos import (
     Client,

@@ -1,4 +1,13 @@
-"""Why Sequence Paxos is safe: each later leader begins with what is chosen."""
+"""Why Omni-Paxos is safe: each later leader begins with what is chosen.
+
+**Theorem** Servers decide the same command at each index (`uniform_agreement`). This is the log
+replication of Omni-Paxos, without reconfiguration.
+
+**Idea** Ghost fields keep each leader's log, and how much of it each server has held. A prefix is
+*chosen* if a majority has held it in one round, and a server decides only such a prefix. A new
+leader takes over the most recent log of some majority, which shares a server with that one. By
+induction on the round, that log has the chosen prefix.
+"""
 
 from omnipaxos import (
     Accept,

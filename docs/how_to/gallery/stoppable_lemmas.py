@@ -1,4 +1,13 @@
-"""Why Stoppable Paxos is safe: a stop and a later slot cannot both be chosen."""
+"""Why Stoppable Paxos is safe: a stop and a later slot cannot both be chosen.
+
+**Theorem** Nothing is chosen after a stop command (`nothing_after_stop`). The proof does not cover
+validity, which the contract of the base also promises.
+
+**Idea** The protocol is a variant of Multi-Paxos. Its proof inherits the lemmas of that base, and
+cites those of phase 1. A proposal is *blocked* if it can no longer be chosen. Take a stop, and a
+proposal for a later slot. They have different ballots, since a leader proposes nothing after its
+stop. Whichever has the lower ballot is blocked, so they are not both chosen.
+"""
 
 from stoppable import StoppableCluster
 

@@ -1,4 +1,13 @@
-"""Why Tendermint is safe: after a decision, no other value gets a quorum of prevotes."""
+"""Why Tendermint is safe: after a decision, no other value gets a quorum of prevotes.
+
+**Theorem** Honest validators decide the same value (`agreement`), although fewer than a third of
+the validators may send any message at any time.
+
+**Idea** A *polka* is a quorum of prevotes for one value in one round. A decision needs a quorum of
+precommits, and each honest one locks its sender on the value. Every later polka has a prevote of
+one of these honest validators. That one prevotes for another value only if this value has had a
+polka since the lock. By induction on the round, there is no first such polka.
+"""
 
 from tendermint import Id, Message, Precommit, Prevote, Proposal, Step, TendermintCluster
 

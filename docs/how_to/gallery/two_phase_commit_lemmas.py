@@ -1,4 +1,13 @@
-"""Why two-phase commit is safe: every decision is the one that the durable records fix."""
+"""Why two-phase commit is safe: every decision is the one that the durable records fix.
+
+**Theorem** All sites reach the same outcome (`ac1_same_decision`), and they commit only if every
+site has voted yes (`ac3_commit_needs_every_yes`).
+
+**Idea** A commit is *final* once the coordinator has recorded it. An abort is final once the
+coordinator has recorded it, or a site has decided without a yes on its disk. The coordinator
+commits only with every yes, so the two outcomes are never both final. A site learns only a final
+outcome. There are no rounds, so the proof needs no induction on them.
+"""
 
 from two_phase_commit import AtomicCommitment, Decision, Outcome, Site, Timer, Vote, VoteReq
 
