@@ -39,6 +39,25 @@ class Source(TypedDict):
     models: list[str]
 
 
+def whole_file(file: str, text: str) -> Source:
+    """Make all of a text editable. Its first model is checked."""
+    return {
+        "file": file,
+        "before": "",
+        "text": text.rstrip("\n"),
+        "after": "\n",
+        "indent": 0,
+        "model": "",
+        "models": [],
+    }
+
+
+def read_bug(module: ModuleType) -> str:
+    """Return the code of a module of spec/broken, from its first import of ballotproof."""
+    text = _read_with_absolute_imports(module)
+    return text[text.index("\nfrom ballotproof") :].strip("\n")
+
+
 def build_source(found: FoundModel, rules: Sequence[str] = ()) -> Source:
     """Copy the module of a model. The methods ``rules`` are editable; without any, all of it is.
 
@@ -47,15 +66,9 @@ def build_source(found: FoundModel, rules: Sequence[str] = ()) -> Source:
     name = found.module.partition("::")[0]
     module = sys.modules[f"ballotproof.{name if name.startswith('examples.') else f'spec.{name}'}"]
     models = label_models(module.MODELS if hasattr(module, "MODELS") else [found.model])
-    source: Source = {
-        "file": f"{name.rpartition('.')[2]}.py",
-        "before": "",
-        "text": _read_with_absolute_imports(module).rstrip("\n"),
-        "after": "\n",
-        "indent": 0,
-        "model": next((label for label, model in models.items() if model is found.model), ""),
-        "models": list(models),
-    }
+    source = whole_file(f"{name.rpartition('.')[2]}.py", _read_with_absolute_imports(module))
+    source["model"] = next((label for label, model in models.items() if model is found.model), "")
+    source["models"] = list(models)
     if rules:
         if found.model.protocol.__module__ != module.__name__:
             raise ValueError(f"{name} does not define the protocol of {found.identity}")

@@ -1,8 +1,9 @@
 """Code that the reader edits and checks in the page.
 
-``{edit} raft.election/3-servers-1-term`` is a model to change, and ``{playground} examples.seat``
-is the editor with all shipped examples. In a build without Pyodide, and for a reader without
-scripts, both are plain code blocks. ``config.playground`` says whether this build has Pyodide.
+``{edit} raft.election/3-servers-1-term`` is a model to change, ``{variant} my_raft.py`` is a file
+that the page gives, and ``{playground} examples.seat`` is the editor with all shipped examples. In
+a build without Pyodide, and for a reader without scripts, all are plain code blocks.
+``config.playground`` says whether this build has Pyodide.
 """
 
 from __future__ import annotations
@@ -16,7 +17,15 @@ from typing import Any
 
 from docutils import nodes  # type: ignore[import-untyped]  # it has no types
 from docutils.parsers.rst import directives  # type: ignore[import-untyped]  # it has no types
-from editable_source import Source, build_example, build_source, find_known_bugs, split_names
+from editable_source import (
+    Source,
+    build_example,
+    build_source,
+    find_known_bugs,
+    read_bug,
+    split_names,
+    whole_file,
+)
 from page_checker import parse_goal
 from playground_runtime import copy_runtime, is_installed
 from runs import unindexed
@@ -105,6 +114,32 @@ class Edit(SphinxDirective):
         )
 
 
+class Variant(SphinxDirective):
+    """Its argument is the name of a file, and its content one block of Python: that file.
+
+    As in ``ballotproof check``, larger clusters are sampled if the first model holds.
+    ``:bug:`` names a module of spec/broken, which a button puts in the place of the text.
+    """
+
+    required_arguments = 1
+    has_content = True
+    option_spec = {"bug": directives.unchanged_required}  # noqa: RUF012  # as docutils has it
+
+    def run(self) -> list[nodes.Node]:
+        content = self.parse_content_to_nodes()
+        if [type(x) for x in content] != [nodes.literal_block]:
+            raise self.error("the content of {variant} must be one block of Python")
+        source = whole_file(self.arguments[0], content[0].astext())
+        if not self.config.playground:
+            return [unindexed(NEEDS_PYODIDE), code_block(source)]
+        options: dict[str, object] = {"effort": SAMPLING_EFFORT}
+        if "bug" in self.options:
+            bug = import_module(f"ballotproof.spec.{self.options['bug']}")
+            self.env.note_dependency(inspect.getfile(bug))
+            options["broken"] = read_bug(bug)
+        return wrap_code("ballotproof-edit", source, "", **options)
+
+
 class Playground(SphinxDirective):
     """Its argument is the example that it shows first."""
 
@@ -130,15 +165,8 @@ class Lab(SphinxDirective):
         module = import_module(f"ballotproof.lab.skeletons.{name}")
         self.env.note_dependency(inspect.getfile(module))
         stages = [x.name for x in module.MODELS]
-        source: Source = {
-            "file": f"my_{name}.py",
-            "before": "",
-            "text": inspect.getsource(module).rstrip("\n"),
-            "after": "\n",
-            "indent": 0,
-            "model": stages[0],
-            "models": stages,
-        }
+        source = whole_file(f"my_{name}.py", inspect.getsource(module))
+        source["model"], source["models"] = stages[0], stages
         if not self.config.playground:
             return [unindexed(NEEDS_PYODIDE), code_block(source)]
         return wrap_code("ballotproof-playground", source, "<select hidden></select>", is_lab=True)
@@ -207,6 +235,7 @@ def setup(app: Sphinx) -> dict[str, bool]:
     app.add_directive("edit", Edit)
     app.add_directive("lab", Lab)
     app.add_directive("playground", Playground)
+    app.add_directive("variant", Variant)
     app.connect("builder-inited", write_runtime)
     app.connect("html-page-context", add_scripts)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

@@ -29,7 +29,7 @@ pytestmark = with_playground
 def site(browser, tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
     pages = "index.md,playground.md,tutorial/break_raft.md,tutorial/8_*,book/08_*,book/13_*,lab/*"
-    build_site(folder, pages)
+    build_site(folder, f"{pages},tutorial/production_2_*")
     with static(folder) as address:
         yield address
 
@@ -155,6 +155,32 @@ def test_a_reader_finds_the_double_vote_and_repairs_it(tab, site):
     says(tab, "holds for Server=3")
     expect(tab.locator(".result")).to_contain_text(re.compile(r"cross-checked.* plain Python"))
     assert not too_wide(tab)
+
+
+@pytest.mark.slow
+def test_a_visitor_of_the_front_page_steps_through_the_counterexample_of_an_own_rule(tab, site):
+    tab.emulate_media(reduced_motion="reduce")  # the live cluster stands still
+    tab.goto(site)
+    editor = tab.locator("ballotproof-edit")
+    append(tab, " if m.term > 1 else super().is_up_to_date(m)")
+    press(editor, "Check")
+    says(tab, "state_machine_safety violated")
+    expect(tab.locator("#run")).to_be_hidden()
+    own = editor.locator(".result ballotproof-run")
+    own.press("Home")
+    own.press("ArrowRight")
+    expect(own.locator(".now small")).to_contain_text("1 of")
+    assert not too_wide(tab)
+    tab.emulate_media(reduced_motion="no-preference")
+
+
+@pytest.mark.slow
+def test_a_button_of_a_lesson_puts_in_the_bug_of_a_real_system(tab, site):
+    tab.goto(f"{site}/tutorial/production_2_disk.html")
+    press(tab, "Make the edit and check")
+    says(tab, "acknowledged_is_on_disk violated")
+    expect(tab.locator(".cm-content")).not_to_contain_text("truncate_disk")
+    expect(tab.locator(".result ballotproof-run")).to_be_visible()
 
 
 def test_a_reader_of_the_front_page_crashes_the_leader(tab, site):

@@ -6,7 +6,7 @@ import { Python, Stopped } from "./python.js";
 import { WORDS } from "./words.js";
 
 /** `text` is editable. The file is `before`, then `text` indented by `indent` columns, then `after`.
- * In an `experiment` of the book it is one function of a core, and `broken` is the suggested edit.
+ * In an `experiment` of the book it is one function of a core. `broken` is the suggested edit.
  * @typedef {{file: string, before: string, text: string, after: string, indent: number,
  *   model: string, models: string[], properties: string[], goal: string, known_bugs: object[],
  *   experiment?: {scenario: string, function: string}, broken?: string,
@@ -228,8 +228,9 @@ export class Edit extends HTMLElement {
       const href = new URL(`../../${page}.html`, import.meta.url).href;
       parts.push(element("p", {}, element("a", { href, target: "_blank" }, WORDS.chapter(Number(chapter[1])))));
     }
-    // The recorded run below shows the suggested edit, with notes.
-    const isNarrated = isCurrent && status === "violated" && !!this.editor && this.editor.text === this.source.broken;
+    // In the book, the recorded run below shows the suggested edit, with notes.
+    const isSuggested = isCurrent && !!this.editor && this.editor.text === this.source.broken;
+    const isNarrated = isSuggested && status === "violated" && !!this.source.experiment;
     if (trace && !isNarrated) {
       const player = document.createElement("ballotproof-run");
       player.append(element("script", { type: "application/json" }, JSON.stringify(trace)));
