@@ -77,6 +77,7 @@ WORKED_EXAMPLES = {
     "how_to/check": (),
     "how_to/ci": (),
     "how_to/explore": (),
+    "how_to/features": pytest.mark.slow,
     "how_to/faults": (),
     "how_to/library": (),
     "how_to/nodes": (),
