@@ -185,11 +185,10 @@ def _find_cause_in_specification(run: Behaviour, model: Model, change: VariantCh
 def _list_called(protocol: type[Any], action: Any) -> list[str]:
     """Return the name of an action, and then those of the methods that it calls."""
     names = [action.__name__] if hasattr(action, "__code__") else []
+    constants = {*constants_of(protocol)}  # they have a value only inside a model
     for name in names:  # the list grows during iteration
-        called = names_in(getattr(protocol, name).__code__)
-        names += sorted(
-            x for x in {*called} - {*names} if hasattr(getattr(protocol, x, None), "__code__")
-        )
+        called = {*names_in(getattr(protocol, name).__code__)} - {*names} - constants
+        names += sorted(x for x in called if hasattr(getattr(protocol, x, None), "__code__"))
     return names
 
 

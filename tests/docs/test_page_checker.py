@@ -146,3 +146,9 @@ def test_a_cluster_of_nodes_is_checked_and_repaired_in_the_page():
     repaired = buggy.replace("voted_for: Id | None", "voted_for: Durable[Id | None]")
     answers = [check_source(text, example["file"], example["model"]) for text in (buggy, repaired)]
     assert [x["status"] for x in answers] == ["violated", "holds"]
+
+
+def test_a_bug_whose_changed_rule_reads_a_constant_is_reported():
+    example = build_example("broken.bracha_early_delivery")
+    answer = check_source(example["text"], example["file"], example["model"], max_states=20)
+    assert answer["status"] == "violated", answer["report"]
