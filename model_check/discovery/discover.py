@@ -451,7 +451,7 @@ def _list_bugs_of_features(pattern: str) -> list[str]:
     if not pattern.startswith("broken.features"):
         return []
     folder = Path(next(iter(importlib.import_module(f"{SPEC}.broken").__path__)), "features")
-    files = sorted(folder.glob("*.py"))
+    files = sorted(folder.glob("[!_]*.py"))
     return [str(x) for x in files if _matches_module(pattern, f"broken.features.{x.stem}")]
 
 

@@ -93,7 +93,9 @@ def dotted_module_name(path: Path) -> str | None:
     Shipped packages come first, because the repository's folders are reached through links. For any
     other folder with an ``__init__.py``, the parent is added to the path.
     """
-    for package in () if is_bug_of_feature(path) else (SPEC, PROOFS):
+    if is_bug_of_feature(path):
+        return None
+    for package in (SPEC, PROOFS):
         ours = Path(next(iter(importlib.import_module(package).__path__))).resolve()
         if path.is_relative_to(ours):
             return ".".join([package, *path.relative_to(ours).with_suffix("").parts])

@@ -5,21 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from inspect import getdoc
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from ....spec.lang.trial import CannotTry, Trial
-from .timed_cluster import Stalled
+from .variant_cluster import BrokenPromise, VariantCluster
 
-if TYPE_CHECKING:
-    from .variant_cluster import VariantCluster
-
-__all__ = ["BrokenPromise", "try_promise"]
+__all__ = ["try_promise"]
 
 T = TypeVar("T")
-
-
-class BrokenPromise(Stalled):
-    """The message has the promise, and then what has happened instead."""
 
 
 def try_promise(cluster: VariantCluster, promise: Callable[[Trial], None]) -> None:

@@ -28,12 +28,11 @@ from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort
 from ...core import Receive, TimerExpired
 from .node_code import Clients, NodeCluster, detach, list_atoms
-from .promises import BrokenPromise, try_promise
 from .refused_steps import StepRefused, uses_require
 from .timed_cluster import Limits, Stalled
 from .trials import DOWN, end_faults
 
-__all__ = ["VALUES", "Aftermath", "Role", "VariantCluster"]
+__all__ = ["VALUES", "Aftermath", "BrokenPromise", "Role", "VariantCluster"]
 
 VALUES = 4
 """The elements of a sort such as ``Command``. Only the request after the faults has the last."""
@@ -62,6 +61,10 @@ class HandlerFailed(Exception):  # as Stalled
     def __init__(self, error: SpecError, steps: Sequence[PlainStep]) -> None:
         super().__init__(error.message)
         self.error, self.steps = error, [*steps]
+
+
+class BrokenPromise(Stalled):
+    """Its arguments are the promise, and what has happened instead."""
 
 
 class Aftermath(NamedTuple):
@@ -339,9 +342,10 @@ class VariantCluster(NodeCluster):
             self.asked = set()
 
     def _try_promises(self) -> None:
+        """``find_stall`` has made each a function of the cluster."""
         promises = self.goal.promises
         for promise in self.rng.sample(promises, min(PROMISES, len(promises))):
-            try_promise(self, promise)
+            promise(self)
 
     def recover_after_faults(self, recovery: Aftermath) -> str | None:
         """End the faults, and return the goal that a quorum then misses, if any."""

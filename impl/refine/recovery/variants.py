@@ -20,6 +20,7 @@ from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.values import SubsetOf
+from .promises import try_promise
 from .stall_report import ObservedCluster, describe_stall
 from .trials import list_futures
 from .variant_cluster import VALUES, Aftermath, VariantCluster
@@ -90,6 +91,7 @@ def find_stall(
 
     **Errors** UsageError if the code does not fit the test; HandlerFailed.
     """
+    goal = goal._replace(promises=tuple(partial(try_promise, promise=x) for x in goal.promises))
     make = partial(VariantCluster, model, goal, client_request, base_roles)
     stalls: list[tuple[list[PlainStep], Aftermath, list[str]]] = []
     with model.universe(), keeping_random_state(), as_in_host():

@@ -32,7 +32,7 @@ from .test_feature_bases import ask_until
 
 FEATURES = [x for x in features.__all__ if x != "ProductionRaft"]
 MODULES = {x: getattr(features, x).__module__.rpartition(".")[2] for x in features.__all__}
-BUGS = sorted(Path(broken.__file__).with_name("features").glob("*.py"))
+BUGS = sorted(Path(broken.__file__).with_name("features").glob("[!_]*.py"))
 NIGHTLY = [pytest.mark.slow, pytest.mark.nightly]
 HEAD = "from ballotproof.spec.nodes.features import *\n\n\n"
 
