@@ -90,6 +90,7 @@ def modules(first: ModuleType) -> Iterator[ModuleType]:
     """A module, and every one in it, however deep, that is not internal."""
     yield first
     internal = {f"{OURS}proofs.{x}" for x in getattr(proofs, "INTERNAL", ())}  # 0.4.0 has none
+    internal.add(f"{OURS}spec.broken.features")  # these are loaded by their paths
     for found in pkgutil.iter_modules(getattr(first, "__path__", ()), f"{first.__name__}."):
         if "._" not in found.name and found.name not in internal:
             yield from modules(importlib.import_module(found.name))

@@ -139,6 +139,8 @@ def test_a_reader_finds_the_double_vote_and_repairs_it(tab, site):
     says(tab, "election_safety violated in 10 steps")
     expect(tab.locator("#run")).to_be_hidden()
     own = tab.locator(".result ballotproof-run")
+    shows(own, re.compile("handle_request_vote"))  # the second vote is the decisive step
+    own.press("End")
     shows(own, re.compile("become_leader"))
 
     append(tab, " and self.voted_fro[s] is None")

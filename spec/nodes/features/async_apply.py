@@ -24,6 +24,8 @@ from ...lang.cluster import Cluster
 from ..raft import Command, Id, RaftCluster
 from .feature import Feature
 
+__all__ = ["MODELS", "AsyncApply", "AsyncApplyCluster"]
+
 APPLY_MS = 1
 
 

@@ -22,6 +22,8 @@ from ..raft import Command, Entry, Id, RaftCluster, Role
 from ..raft_snapshots import Snapshot
 from .feature import Feature
 
+__all__ = ["MODELS", "AsyncDisk", "AsyncDiskCluster"]
+
 WRITE_MS = 2
 
 

@@ -18,6 +18,8 @@ from ...lang.cluster import Cluster
 from ..raft import ELECTION_TIMEOUT_MS, Command, Id, RaftCluster, Role
 from .feature import Feature
 
+__all__ = ["MODELS", "CheckQuorum", "CheckQuorumCluster"]
+
 
 class CheckQuorum(Feature):
     """A leader that counts, in one period after another, who has answered it."""

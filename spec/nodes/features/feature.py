@@ -23,6 +23,8 @@ from ..raft import (
 )
 from ._order import refuse_wrong_bases
 
+__all__ = ["AnyMessage", "AnyRequest", "Feature"]
+
 # A handler passes on what it does not know. So for a type checker it takes anything.
 if TYPE_CHECKING:
     from _typeshed import DataclassInstance

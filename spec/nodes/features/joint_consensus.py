@@ -23,6 +23,8 @@ from ..raft import HEARTBEAT_MS, Command, Entry, Id, Role
 from ..raft_members import AddServer, Configuration, MembersCluster, RaftMembers, RemoveServer
 from .feature import AnyRequest, Feature
 
+__all__ = ["MODELS", "Joint", "Reconfigure", "JointConsensus", "JointCluster"]
+
 
 @record
 class Joint(Configuration):

@@ -22,6 +22,8 @@ from ..raft import ELECTION_TIMEOUT_MS, Command, Id, RequestVote, Role
 from .feature import AnyMessage
 from .read_index import ReadAt, ReadIndex, ReadIndexCluster
 
+__all__ = ["MODELS", "Renew", "Grant", "Takeover", "LeaseReads", "LeaseReadsCluster"]
+
 PROMISE_MS = ELECTION_TIMEOUT_MS
 LEASE_MS = 250  # on a clock that runs 10% faster, this is still less than the promise
 

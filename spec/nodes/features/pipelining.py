@@ -24,6 +24,8 @@ from ...lang.cluster import Cluster
 from ..raft import AppendEntries, AppendReply, Command, Entry, Id, RaftCluster, Role
 from .feature import AnyMessage, Feature
 
+__all__ = ["MODELS", "Batch", "Pipelining", "PipeliningCluster"]
+
 
 @record
 class Batch:

@@ -27,6 +27,8 @@ from ..raft import (
 )
 from .feature import AnyMessage, Feature
 
+__all__ = ["MODELS", "Poll", "Support", "PreVote", "PreVoteCluster"]
+
 SILENCE_MS = ELECTION_TIMEOUT_MS // 2  # so it ends before any follower's election timeout
 
 

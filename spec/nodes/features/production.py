@@ -27,6 +27,8 @@ from .read_index import ReadIndex
 from .snapshot_chunks import SnapshotChunks
 from .transfer import Transfer
 
+__all__ = ["MODELS", "ProductionRaft", "ProductionCluster"]
+
 
 class ProductionRaft(
     PreVote,

@@ -22,6 +22,17 @@ from ...lang.cluster import Cluster
 from ..raft import Command, Id, RaftCluster, Read, Register, Role, Submit
 from .feature import AnyMessage, AnyRequest, Feature
 
+__all__ = [
+    "MODELS",
+    "AskIndex",
+    "Confirm",
+    "Confirmed",
+    "ReadAt",
+    "Round",
+    "ReadIndex",
+    "ReadIndexCluster",
+]
+
 NUMBERS_AT_A_TIME = 1000
 
 

@@ -24,6 +24,15 @@ from ..raft import ELECTION_TIMEOUT_MS, Command, Entry, Id, Role
 from ..raft_snapshots import InstallSnapshot, RaftSnapshots, Snapshot, SnapshotsCluster
 from .feature import AnyMessage, Feature
 
+__all__ = [
+    "MODELS",
+    "FirstChunk",
+    "ChunkReply",
+    "LastChunk",
+    "SnapshotChunks",
+    "SnapshotChunksCluster",
+]
+
 
 @record
 class FirstChunk:

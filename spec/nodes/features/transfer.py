@@ -19,6 +19,8 @@ from ...lang.cluster import Cluster
 from ..raft import ELECTION_TIMEOUT_MS, AppendReply, Command, Id, RaftCluster, Role
 from .feature import AnyMessage, AnyRequest, Feature
 
+__all__ = ["MODELS", "TransferTo", "TimeoutNow", "Transfer", "TransferCluster"]
+
 
 @record
 class TransferTo:
