@@ -58,4 +58,6 @@ def test_what_is_not_general_is_named(text, invariant, constants, other, conditi
 def test_a_definition_whose_form_shows_its_type_needs_no_condition(definition, constants, tmp_path):
     text = f"CONSTANT S{', Q' * bool(constants)}  D == {definition}"
     _, output = prove(tmp_path, text, r"\E d \in D : x = 0", f"S = {{a, b, c}} {constants}")
-    assert output.count(" D is ") == output.count(" D is not empty") == 1
+    verdict, _, closing = " ".join(output.split()).partition("It is proved that")
+    for said in (verdict, closing):
+        assert said.count(" D is ") == said.count(" D is not empty") == 1
