@@ -72,3 +72,15 @@ def test_the_lemmas_of_a_base_hold_in_a_class_that_inherits_them(base, tmp_path)
     (tmp_path / "inherited.py").write_text(BASE.format(base), "utf-8")
     code, said = run_here(["prove", "inherited.py", "--jobs=1", "--no-lock"], tmp_path)
     assert code == 0, said
+
+
+TRIAL = ["lattice", "ricart", "imbs", "newalg", "consistent", "swmr", "abdicate", "byref"]
+
+
+@pytest.mark.parametrize("name", TRIAL)
+def test_a_proof_of_the_trial_holds(name, tmp_path):
+    with tarfile.open(DATA / "paper_trials/lemmas.tar.xz") as archive:
+        for file in archive:
+            (tmp_path / file.name).write_bytes(archive.extractfile(file).read())
+    code, said = run_here(["prove", f"{name}_lemmas.py", "--jobs=1"], tmp_path)
+    assert code == 0, said
