@@ -72,7 +72,9 @@ class NearbySteps:
         """Change one part. A message is also changed where the state has it."""
         state, arguments = _replace(step, path, self._values.mutate_value(sort, _get(step, path)))
         if path[0]:
-            state = _substitute(state, step.arguments[path[1]], arguments[path[1]])
+            old, new = step.arguments[path[1]], arguments[path[1]]
+            sorts = (x.sort for x in self._codec.spec.fields)
+            state = tuple(substitute(x, of, old, new) for x, of in zip(state, sorts, strict=True))
         if not isinstance(sort, s.BoolSort | s.IntSort | s.ElementSort | s.EnumSort):
             state = self._codec.drop_duplicate_dict_keys(state)
         return Step(state, arguments)
@@ -89,10 +91,13 @@ def _replace(whole: Value, path: Path, new: Value) -> Value:
     return (*whole[:i], _replace(whole[i], path[1:], new), *whole[i + 1 :])
 
 
-def _substitute(state: State, old: Value, new: Value) -> State:
-    """Replace a record among the elements of the fields that are sets, or at their end."""
-
-    def change(x: Value) -> Value:
-        return new if x == old else (*x[:-1], new) if type(x) is tuple and x[-1:] == (old,) else x
-
-    return tuple(frozenset(map(change, x)) if type(x) is frozenset else x for x in state)
+def substitute(field: Value, sort: s.Sort, old: Value, new: Value) -> Value:
+    """Replace a record among the elements of a field that is a set, or at their end. Only the sort
+    tells a record from a tuple of numbers."""
+    if not isinstance(sort, s.SetSort) or type(field) is not frozenset:
+        return field
+    if s.record_alternatives(sort.of):
+        return frozenset(new if x == old else x for x in field)
+    if isinstance(sort.of, s.TupleSort) and any(map(s.record_alternatives, sort.of.items[-1:])):
+        return frozenset((*x[:-1], new) if x[-1] == old else x for x in field)
+    return field
