@@ -26,6 +26,8 @@ CALLS = 2
 DEFAULT_DELAY_MS = 200
 """That of ``set_timer``."""
 TICKS = 2
+TIMED = {"max_time_ms": 900, "max_calls": 1}
+"""For features with a clock. The election, a write to the disk and applying each take a tick."""
 
 
 def combine_models(cluster: type[Any]) -> Model | None:
@@ -46,11 +48,12 @@ def combine_models(cluster: type[Any]) -> Model | None:
     goals = methods_of(cluster, "reachable")
     skipped = {name for name, x in goals.items() if not is_users(x)} - {"entry_applied"}
     kinds = ("invariant", "step_invariant", "reachable")
+    timed = TIMED if "max_time_ms" in constants_of(cluster) else {}
     return replace(
         first,
         name="2 servers, 1 entry",
         sizes={**first.sizes, node_types(roles_of(first.protocol)[0]).id: 2},
-        constants={**first.constants, "max_term": 1, "max_log": 1},
+        constants={**first.constants, "max_term": 1, "max_log": 1, **timed},
         properties=[x for kind in kinds for x in methods_of(cluster, kind) if x not in skipped],
         expect=NoViolationFound(),
     )
