@@ -13,6 +13,7 @@ from typing import Any
 from ...lang.trial import CannotTry, Trial
 from ..raft import ELECTION_TIMEOUT_MS as TIMEOUT
 from ..raft import HEARTBEAT_MS, AppendEntries, Id, Read, Role, Submit
+from ..raft_snapshots import RaftSnapshots
 from .joint_consensus import JointConsensus, Reconfigure
 from .pipelining import Batch
 from .transfer import TransferTo
@@ -189,6 +190,8 @@ def entries_stream(trial: Trial) -> None:
         _submit(trial, s)
         trial.wait(TIMEOUT // 10 + 1)  # so that no message overtakes another
     has_all = trial.wait_for(lambda: len(trial.nodes[other].log) >= length + count, TIMEOUT // 2)
+    if isinstance(leader, RaftSnapshots) and leader.snapshot.index > length:
+        raise CannotTry  # the others have committed the entries, and the leader has compacted them
     if _leads(leader, term) and len(leader.log) == length + count:
         trial.expect(has_all, f"{other} got no second entry before its reply reached {s}")
         copies = Counter(i for _, to, m in trial.sent[first:] if to == other for i in _indices(m))
