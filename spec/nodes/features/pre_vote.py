@@ -9,7 +9,8 @@ misses the leader's messages.
 **Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 9.6.
 
 **Departures** In etcd-raft, a server that hears its leader refuses a poll only with `CheckQuorum`.
-Here it always does. A refusal gets no reply, so a poll brings its receiver up to the sender's term.
+Here it always does. A refusal gets a reply only if the sender's term is behind, and a poll brings
+its receiver up to the sender's term.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from ..raft import (
 )
 from .feature import AnyMessage, Feature
 
-__all__ = ["MODELS", "Poll", "Support", "PreVote", "PreVoteCluster"]
+__all__ = ["MODELS", "Behind", "Poll", "Support", "PreVote", "PreVoteCluster"]
 
 SILENCE_MS = ELECTION_TIMEOUT_MS // 2  # so it ends before any follower's election timeout
 
@@ -42,18 +43,25 @@ class Support:
     term: int  # in which the sender of the poll would stand
 
 
+@record
+class Behind:
+    term: int  # that the sender of the poll has missed
+
+
 class PreVote(Feature):
     """A server that polls before it stands, and supports no poll while it hears a leader."""
 
     supporters: frozenset[Id] = frozenset()  # empty unless it polls
     has_heard: bool = False  # from its leader, a short time ago
 
-    def on_message(self, sender: Id, message: AnyMessage | Poll | Support) -> None:
+    def on_message(self, sender: Id, message: AnyMessage | Poll | Support | Behind) -> None:
         match message:
             case Poll(request):
                 self.on_poll(sender, request)
             case Support(term):
                 self.on_support(sender, term)
+            case Behind(term):
+                self.catch_up(term)
             case _:
                 super().on_message(sender, message)
 
@@ -92,6 +100,8 @@ class PreVote(Feature):
         self.learn_term(request.term - 1)
         if self.supports(request):
             self.send(sender, Support(request.term))
+        elif request.term <= self.current_term:
+            self.send(sender, Behind(self.current_term))  # a learner sends no poll that would tell
 
     def learn_term(self, term: int) -> None:
         """A server that is a term ahead ignores the leader. Only its polls can tell the others."""
