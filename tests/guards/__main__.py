@@ -87,7 +87,7 @@ def try_mutant(guard, cases):
             Path(folder, "cases").write_text(json.dumps(chosen), "utf-8")
             files = dict.fromkeys(x.partition("::")[0] for x in chosen)
             arguments = ["-x", "-rfE", "--tb=no", "-m", "", f"--cases={folder}/cases", *files]
-            variables = {"DISABLED_GUARD": f"/model_check/{guard.name}", "COLUMNS": "250"}
+            variables = {"DISABLED_GUARD": f"/{guard.name}", "COLUMNS": "250"}
             options = {"capture_output": True, "text": True, "timeout": HANGS_AFTER_S}
             try:
                 done = run_pytest(arguments, folder, variables, **options)
@@ -125,7 +125,7 @@ def main(arguments):
         case ["try", *names]:
             guards = {x.name: x for x in list_all_guards()}
             if unknown := set(names) - guards.keys():
-                return f"{min(unknown)} is no guard; name a file below model_check, and an `if`"
+                return f"{min(unknown)} is no guard; name a trusted file, and the line of an `if`"
             try_mutants([guards[x] for x in names], read_cases())
         case _:
             return __doc__

@@ -7,17 +7,18 @@ from typing import NamedTuple
 
 from ..affected import ROOT
 
-SOURCE = ROOT / "model_check"
 AREAS = {
-    "front end": ("frontend",),
-    "first-order backend": ("backends/fol",),
-    "obligations": ("induction/obligations",),
-    "runner": ("runs/plans", "runs/stages"),
+    "front end": ("model_check/frontend",),
+    "first-order backend": ("model_check/backends/fol",),
+    "obligations": ("model_check/induction/obligations",),
+    "runner": ("model_check/runs/plans", "model_check/runs/stages"),
+    "contract": ("spec/lang/contract",),
+    "discovery": ("model_check/discovery",),
 }
 
 
 class Guard(NamedTuple):
-    """``name`` is FILE:LINE below `model_check`. If one of ``lines`` runs, the guard was true."""
+    """``name`` is FILE:LINE. If one of ``lines`` runs, the guard was true."""
 
     name: str
     condition: str
@@ -25,8 +26,8 @@ class Guard(NamedTuple):
 
 
 def list_guards(area):
-    for path in sorted(x for folder in AREAS[area] for x in (SOURCE / folder).rglob("*.py")):
-        file = path.relative_to(SOURCE).as_posix()
+    for path in sorted(x for folder in AREAS[area] for x in (ROOT / folder).rglob("*.py")):
+        file = path.relative_to(ROOT).as_posix()
         nodes = (x for x in ast.walk(ast.parse(path.read_bytes())) if isinstance(x, ast.If))
         for node in sorted(nodes, key=lambda x: x.lineno):
             if (condition := ast.unparse(node.test)) != "TYPE_CHECKING":

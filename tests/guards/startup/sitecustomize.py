@@ -2,18 +2,27 @@
 
 - With DISABLED_GUARD=FILE:LINE, the condition of that `if` is evaluated and then taken as false.
   No file changes, so a test that only quotes the line does not seem to catch the mutant.
-- With EXECUTED_LINES=FOLDER, the lines of the checker that run are written to a file there.
+- With EXECUTED_LINES=FOLDER, the lines of the source that run are written to a file there.
   `sys.monitoring` reports each only once, so this costs little time.
 """
 
 import ast
 import atexit
+import functools
 import os
 import sys
 from importlib.machinery import SourceFileLoader
 
 TOOL = 4  # one that Python has not reserved
+ROOT = os.path.realpath(f"{os.path.dirname(__file__)}/../../..")
 executed = []
+
+
+@functools.cache
+def name_source(file):
+    """Return the path from the root, if the file belongs to the checker or to the language."""
+    name = os.path.realpath(file).removeprefix(f"{ROOT}/")
+    return name if name.startswith(("model_check/", "spec/lang/")) else None
 
 
 def disable_guard(file, line):
@@ -34,7 +43,7 @@ def record_lines():
     monitoring, leave = sys.monitoring, os._exit
 
     def note_call(code, _):
-        if "/model_check/" in code.co_filename:
+        if name_source(code.co_filename):
             monitoring.set_local_events(TOOL, code, monitoring.events.LINE)
         return monitoring.DISABLE
 
@@ -58,7 +67,7 @@ def record_lines():
 
 
 def save():
-    text = "".join(f"{x.rpartition('/model_check/')[2]}:{line}\n" for x, line in executed.copy())
+    text = "".join(f"{name_source(x)}:{line}\n" for x, line in executed.copy())
     executed.clear()
     with open(f"{FOLDER}/{os.getpid()}", "a", encoding="utf-8") as file:
         file.write(text)
