@@ -25,8 +25,8 @@ FOLDERS = (ROOT / "docs/how_to/gallery", DATA / "written_proofs")
 PROTOCOLS = (
     "as_python/pig_paxos.py",
     "base_bugs/newest_first_fix.py",
-    "proof_trials/paper_kraft.py",
-    "proof_trials/paper_system_builders.py",
+    "trials/proofs/paper_kraft.py",
+    "trials/proofs/paper_system_builders.py",
     "stages/follower_commit.py",
 )
 """The protocols that other tests use too, and that so lie elsewhere."""

@@ -34,6 +34,7 @@ from ..row import Row, Settings
 from ..spread import repeated
 
 HERE = Path(__file__).parent
+TRIALS = HERE.parents[1] / "tests" / "data" / "trials"
 CASES = HERE.parents[1] / "tests" / "model_check" / "induction" / "inference" / "cases"
 
 OWN = {
@@ -122,15 +123,15 @@ def write_without_lemmas(module: str, goal: str, folder: Path) -> Path:
 
 def targets(folder: Path) -> Iterator[tuple[str, str, str]]:
     """Yield the group, the name and the command-line target of each protocol."""
-    for file in sorted((HERE / "inference_suite").glob("[a-z]*.py")):
+    for file in sorted((TRIALS / "inference_suite").glob("[a-z]*.py")):
         yield "suite", file.stem, str(file)
-    for file in sorted((HERE / "inference_fresh").glob("[a-z]*.py")):
+    for file in sorted((TRIALS / "inference_fresh").glob("[a-z]*.py")):
         yield "fresh", f"fresh.{file.stem}", str(file)
-    for file in sorted((HERE / "inference_fresh" / "second_draw").glob("[a-z]*.py")):
+    for file in sorted((TRIALS / "inference_fresh" / "second_draw").glob("[a-z]*.py")):
         yield "second", f"second.{file.stem}", str(file)
-    for file in sorted((HERE / "inference_fresh" / "node_classes").glob("[a-z]*.py")):
+    for file in sorted((TRIALS / "inference_fresh" / "node_classes").glob("[a-z]*.py")):
         yield "nodes", f"nodes.{file.stem}", str(file)
-    for file in sorted((HERE / "inference_fresh" / "logs").glob("[a-z]*.py")):
+    for file in sorted((TRIALS / "inference_fresh" / "logs").glob("[a-z]*.py")):
         yield "logs", f"logs.{file.stem}", str(file)
     for module, goal in OWN.items():
         file = write_without_lemmas(module, goal, folder)
@@ -231,7 +232,7 @@ def beside_duoai(settings: Settings) -> list[Row]:
         return took.cpu_s
 
     def infer(name: str) -> float:
-        outcome = measure(name, str(HERE / "inference_suite" / f"{name}.py"), 60)
+        outcome = measure(name, str(TRIALS / "inference_suite" / f"{name}.py"), 60)
         if outcome.code:
             raise Failed(f"{name} was not proved")
         return outcome.cpu_s

@@ -73,8 +73,6 @@ def test_every_folder_with_modules_is_a_package() -> None:
 def test_a_type_checker_reads_the_whole_source(checker: str, copy: Path) -> None:
     files = {path.resolve() for path in copy.rglob("*.py")}
     left_out = {"docs", "tests"}
-    if checker == "basedpyright":
-        left_out.add("inference_fresh")  # the inputs of a benchmark, which only mypy reads
     files -= {path for path in files if left_out & set(path.relative_to(copy).parts)}
     assert {path.relative_to(copy).parts[0] for path in files} >= {"benchmarks", "src"}
     for path in files:

@@ -1,7 +1,6 @@
 """The lock files of the shipped proofs and of the gallery suffice without a search."""
 
 import shutil
-import tarfile
 from pathlib import Path
 
 import pytest
@@ -49,11 +48,8 @@ def test_a_record_is_up_to_date(target, monkeypatch):
 @pytest.mark.nightly
 def test_minimmit_is_proved_from_its_record_with_five_seeds(tmp_path):
     """Without a record, its `agreement` has been proved with some seeds and not with others."""
-    trials = ROOT / "tests/data/paper_trials"
-    shutil.copy(trials / "minimmit_lemmas.lock", tmp_path)
-    with tarfile.open(trials / "release.tar.xz") as archive:
-        for name in ("minimmit.py", "minimmit_lemmas.py"):
-            (tmp_path / name).write_bytes(archive.extractfile(f"proved/{name}").read())
+    for file in (ROOT / "tests/data/trials/release/proved").glob("minimmit*"):
+        shutil.copy(file, tmp_path)
     (found,) = find_proofs(str(tmp_path / "minimmit_lemmas.py"))
     result = prove(found.proof, ProverSettings(seeds=4), cache=False, locks=True)
     assert (result.code, result.is_lock_stale) == (0, False)

@@ -44,7 +44,7 @@ from ballotproof.spec.lang import (
     step_invariant,
 )
 from ballotproof.spec.lang.errors import UsageError
-from benchmarks.proving.inference import safety_bugs, targets
+from benchmarks.proving.inference import TRIALS, safety_bugs, targets
 
 CASES = Path(__file__).parents[1] / "induction" / "inference" / "cases"
 VARIANTS = Path(__file__).parents[3] / "benchmarks/proving/inference_variants.py"
@@ -164,7 +164,7 @@ def test_a_node_class_is_proved_without_lemmas(target):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["ewd840", "e3pc", "mencius", "fastpay", "stenning"])
 def test_a_protocol_in_the_style_of_a_new_user_is_proved(name):
-    run = prove(VARIANTS.parent / "inference_fresh" / f"{name}.py")
+    run = prove(TRIALS / "inference_fresh" / f"{name}.py")
     assert run.exit_code == 0, run.output
 
 
@@ -259,7 +259,7 @@ def test_a_counterexample_to_induction_has_distinct_quorums(
     monkeypatch.setattr(
         inference, "initial_instance_sizes", lambda x: initial_instance_sizes(x)[:1]
     )
-    run = prove(VARIANTS.parent / "inference_suite" / "vertical_paxos.py", "--json")
+    run = prove(TRIALS / "inference_suite" / "vertical_paxos.py", "--json")
     assert run.exit_code == 14, run.output
     assert len(answer_of(run)["inference"]["cti"]["states"]) == 2
 

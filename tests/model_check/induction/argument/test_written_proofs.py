@@ -1,8 +1,7 @@
 """The arguments of published protocols and of the bases are proved, and unsafe twins are not."""
 
 import re
-import tarfile
-from pathlib import Path
+import shutil
 
 import pytest
 
@@ -60,9 +59,8 @@ def test_a_proof_is_certified_and_its_unsafe_twin_has_a_counterexample(name, tmp
 @pytest.mark.parametrize("name", ["kraft", "last_voting"])
 def test_a_hard_proof_is_certified(name, tmp_path):
     copy_proofs(tmp_path)
-    with tarfile.open(DATA / "paper_trials/papers.tar.xz") as archive:
-        for file in (x for x in archive if "proved/last_voting" in x.name):
-            (tmp_path / Path(file.name).name).write_bytes(archive.extractfile(file).read())
+    for file in (DATA / "trials/papers/proved").glob("last_voting*"):
+        shutil.copy(file, tmp_path)
     code, said = run_here(["prove", f"{name}_lemmas.py", "--jobs=1", "--certify=out"], tmp_path)
     assert code == 0, said
 
@@ -71,16 +69,4 @@ def test_a_hard_proof_is_certified(name, tmp_path):
 def test_the_lemmas_of_a_base_hold_in_a_class_that_inherits_them(base, tmp_path):
     (tmp_path / "inherited.py").write_text(BASE.format(base), "utf-8")
     code, said = run_here(["prove", "inherited.py", "--jobs=1", "--no-lock"], tmp_path)
-    assert code == 0, said
-
-
-TRIAL = ["lattice", "ricart", "imbs", "newalg", "consistent", "swmr", "abdicate", "byref"]
-
-
-@pytest.mark.parametrize("name", TRIAL)
-def test_a_proof_of_the_trial_holds(name, tmp_path):
-    with tarfile.open(DATA / "paper_trials/lemmas.tar.xz") as archive:
-        for file in archive:
-            (tmp_path / file.name).write_bytes(archive.extractfile(file).read())
-    code, said = run_here(["prove", f"{name}_lemmas.py", "--jobs=1"], tmp_path)
     assert code == 0, said

@@ -1,0 +1,31 @@
+from lattice import Ack, Agreement, Id, Item, Proposal
+
+from ballotproof import lemma
+
+
+class Lemmas(Agreement):
+    def acked(self, a: Id, v: frozenset[Item]) -> bool:
+        return any(s == a and isinstance(m, Ack) and m.value == v for s, _, m in self.sent)
+
+    def is_current(self, p: Id, number: int, v: frozenset[Item]) -> bool:
+        n = self.nodes[p]
+        return number <= n.number and (
+            number < n.number or not n.active or n.nacked or v == n.proposed
+        )
+
+    @lemma
+    def accepted_grows(self) -> bool:
+        return all(m.value <= self.nodes[a].accepted for a, _, m in self.sent if isinstance(m, Ack))
+
+    @lemma
+    def acks_chain(self) -> bool:
+        return all(
+            m.value <= k.value or k.value <= m.value
+            for a, _, m in self.sent
+            for b, _, k in self.sent
+            if a == b and isinstance(m, Ack) and isinstance(k, Ack)
+        )
+
+    @lemma
+    def decided_by_majority(self) -> bool:
+        return all(2 * len({a for a in Id if self.acked(a, x.value)}) > len(Id) for _, x in self.outputs)
