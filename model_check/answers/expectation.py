@@ -24,7 +24,13 @@ from .verdict import (
     warnings_of,
 )
 
-__all__ = ["Outcome", "format_expectation", "has_other_counts", "outcome_of"]
+__all__ = [
+    "Outcome",
+    "advise_on_expectation",
+    "format_expectation",
+    "has_other_counts",
+    "outcome_of",
+]
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,6 +84,17 @@ def has_other_counts(expect: expected.Expectation | None, verdict: Verdict) -> b
     if not (isinstance(expect, expected.Holds) and isinstance(verdict, Holds)):
         return False
     return bool(_describe_state_count_mismatch(expect, verdict.evidence))
+
+
+def advise_on_expectation(outcome: Outcome) -> list[str]:
+    """Say what to write if a model holds, but not as its ``expect`` says."""
+    if outcome.as_expected is not False or not isinstance(outcome.verdict, Holds):
+        return []
+    if isinstance(outcome.expect, expected.Holds):
+        return ["= if you have changed the protocol on purpose, write `expect=Holds()`"]
+    if isinstance(outcome.expect, expected.Violated):
+        return ["= to look for that violation in larger instances too, leave out `expect`"]
+    return []
 
 
 def _compare_with_expectation(

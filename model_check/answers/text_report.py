@@ -20,7 +20,7 @@ from ..explore.system import UnusedCodeWarning
 from ..support.shell import quote_word
 from ..support.user_code import is_users_file
 from .ansi_colours import Colouriser
-from .expectation import Outcome, format_expectation
+from .expectation import Outcome, advise_on_expectation, format_expectation
 from .instance_bounds import name_protocol
 from .pass_summary import summarise_pass
 from .phrases import pluralise
@@ -465,7 +465,8 @@ def format_expectation_result(outcome: Outcome, paint: Colouriser) -> list[str]:
         if isinstance(outcome.verdict, Holds | Unknown):
             return [paint("good", "as expected")]
         return [paint("good", "as expected: the model says so, and the exit code is 0")]
-    return [paint("bad", f"not as expected: {text}") for text in outcome.differences]
+    lines = [paint("bad", f"not as expected: {text}") for text in outcome.differences]
+    return lines + advise_on_expectation(outcome)
 
 
 def format_warnings(verdict: Verdict) -> list[str]:

@@ -122,6 +122,13 @@ class FoundModel:
     is_chosen: bool = False
     """Whether no file lists the model for this protocol."""
     selection: Selection | None = field(default=None, compare=False, repr=False)
+    made_by: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """If ``--const`` has changed a listed model: the identity of that, and the options."""
+
+    @property
+    def words(self) -> tuple[str, ...]:
+        """What follows ``check`` in a command for this model."""
+        return self.made_by or (self.identity,)
 
     @property
     def slug(self) -> str:

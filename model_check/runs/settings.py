@@ -59,6 +59,9 @@ def apply_options_to_model(
     model = apply_instance_options(found.model, options)
     if options.run is not None:
         model = replace(model, expect=None)
+    if options.constants:
+        flags = (word for x in options.constants for word in ("--const", x))
+        found = replace(found, made_by=(*found.words, *flags))
     return replace(found, model=_apply_property_and_symmetry_options(model, options))
 
 

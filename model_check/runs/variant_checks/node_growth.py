@@ -358,7 +358,7 @@ class NodeGrowth:
         return "; ".join(complete)
 
     def _format_replay(self, origin: FoundModel, model: Model, flags: Sequence[str]) -> str:
-        words = [origin.identity, *overrides_between(origin.model, model).words(), *flags]
+        words = [*origin.words, *overrides_between(origin.model, model).words(), *flags]
         is_narrowed = origin not in self._written  # by the properties that are expected to fail
         names = safety_names(model) if is_narrowed else self._options.selected_properties
         words += [word for x in names for word in ("--property", x)]
@@ -389,9 +389,7 @@ class NodeGrowth:
         if isinstance(failure, RuntimeErrorWithTrace):
             if failure.code in CRASHES and "require(" in failure.advice:  # no advice for a node
                 failure.advice = "a running node would crash here; the run below shows the cause"
-            failure.instance = "\n".join(
-                [join_words([origin.identity, *overrides.words()]), *notes]
-            )
+            failure.instance = "\n".join([join_words([*origin.words, *overrides.words()]), *notes])
             return ModelResult(found, None, failure)
         remarks = replace(failure.evidence.remarks, notes=(*failure.evidence.remarks.notes, *notes))
         evidence = without_constraints(replace(failure.evidence, remarks=remarks), exceeded)

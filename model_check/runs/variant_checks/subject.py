@@ -24,7 +24,7 @@ from ...support.worker_pool import can_fork, is_one_of_several_jobs
 from ...sweep.grid import safety_property_names
 from ..options import Options
 from ..plans.stage import Outcome, Turn
-from ..settings import apply_options_to_model
+from ..settings import apply_instance_options, apply_options_to_model
 from ..stages.written_models import WrittenModels
 from .unaltered_variants import is_same_variant
 
@@ -53,6 +53,18 @@ def setting_of(model: Model) -> object:
 
         parameters = Growth(model).parameters
     return model.protocol, model.quorums, parameters
+
+
+def _list_open_parameters(model: Model, options: Options) -> tuple[str, ...]:
+    """Return the ``--const`` options that complete a model of node code, and so choose no instance:
+    the model has no value for their constants, and those are not bounds of the search."""
+    if not options.constants or options.cluster or not is_cluster(model.protocol):
+        return ()  # the workers of a Ray cluster load the model as it is listed
+    from ...rounds.instances import Growth  # noqa: PLC0415  # only for node code
+
+    bounds = Growth(apply_instance_options(model, Options(constants=options.constants))).bounds
+    taken = {*model.constants, *bounds}
+    return tuple(x for x in options.constants if x.partition("=")[0].strip() not in taken)
 
 
 class Subject(WrittenModels):
@@ -152,11 +164,12 @@ class Subject(WrittenModels):
             properties=given.selected_properties, deadlock=given.deadlock, symmetry=given.symmetry
         )
         for model in own:
-            found = replace(first, model=model)
+            found = replace(first, model=model, made_by=())
             if "::" in found.module:  # it names the class of the first model
                 found = replace(found, module=found.source)
             with suppress(UsageError):  # another class need not have the selected property
-                yield apply_options_to_model(found, selection)
+                constants = _list_open_parameters(model, given)
+                yield apply_options_to_model(found, replace(selection, constants=constants))
 
     @cached_property
     def _quick(self) -> list[FoundModel]:

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 import shutil
 from itertools import combinations
 from pathlib import Path
@@ -9,6 +10,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign
@@ -118,6 +120,44 @@ def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
     if "--max-states" not in options:
         line = f"not run: sampling, recovery, larger searches, progress, since {reason}"
         assert line in check(safe, *options.split())[1]
+
+
+WITH_PARAMETER = """from ballotproof import Const
+from ballotproof.spec.nodes.raft import Raft
+
+class Mine(Raft):
+    limit = Const[int]()
+
+    def may_commit(self, index: int) -> bool:
+        return index < self.limit or super().may_commit(index)
+"""
+
+
+@pytest.mark.critical
+def test_a_constant_that_the_models_leave_open_chooses_no_instance(tmp_path):
+    (file := tmp_path / "with_parameter.py").write_text(WITH_PARAMETER, "utf-8")
+    code, out = check(file, "--const", "limit=3")
+    assert (code, "larger-instance: state_machine_safety violated" in out) == (12, True), out
+    replay = shlex.split(re.search(r"to replay: ballotproof check (.*)", out)[1])
+    assert "limit=3" in replay
+    assert check(*replay)[0] == 12
+    record = stages_in_json(file, "--const", "limit=3", "--const", "max_term=1")
+    assert record["sampling"] == ("not run", "an option chooses one instance")
+
+
+@pytest.mark.parametrize(
+    ("expect", "advice"),
+    [
+        ("Holds(states=650)", "on purpose, write `expect=Holds()`"),
+        ("Violated('election_safety')", "in larger instances too, leave out `expect`"),
+    ],
+)
+def test_a_model_that_holds_otherwise_than_expected_says_what_to_write(tmp_path, expect, advice):
+    text = Path(raft.__file__).read_text("utf-8").replace("Holds(states=651, depth=19)", expect)
+    text = text.replace("\nMODELS = [", "\nfrom ballotproof import Violated\nMODELS = [")
+    (file := tmp_path / f"copy_{expect[0]}.py").write_text(text, "utf-8")
+    code, out = check(f"{file}/2-servers-2-terms")
+    assert (code, advice in out) == (ExitCode.UNEXPECTED, True), out
 
 
 OPTIONS = (
