@@ -230,6 +230,16 @@ def compare(
     return explored
 
 
+def has_failing_run(text: str, states: int = 100) -> bool:
+    """Whether plain Python breaks an invariant of a module's first model, or raises an error.
+
+    A test that expects no proof asserts this too. Else it would pass whenever the solver gives up.
+    """
+    with loaded(text) as (model, *_):
+        found = compare(model, states=states, steps=10 * states)
+    return bool(found.broken or found.codes)
+
+
 @dataclass
 class _Checked:
     """The comparisons, counted."""

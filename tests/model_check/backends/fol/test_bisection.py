@@ -15,7 +15,7 @@ from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.spec.lang.errors import Unsupported
 from ballotproof.spec.lang.reflection_cache import caching_reflection
-from tests.agree.two_engines import loaded
+from tests.agree.two_engines import has_failing_run, loaded
 from tests.model_check.induction.argument.drafts import run_here
 
 TEXT = """
@@ -77,6 +77,7 @@ def list_open(*edits):
 
 
 def test_a_binary_search_and_a_loop_that_no_lemma_needs_are_proved(tmp_path):
+    assert not has_failing_run(TEXT)
     (tmp_path / "search.py").write_text(TEXT, encoding="utf-8")
     code, said = run_here(["prove", "search.py", "--jobs=1"], tmp_path)
     assert (code, "proved for every size" in said, "forgets" in said) == (0, True, False), said
@@ -106,6 +107,7 @@ def test_a_search_that_keeps_its_best_middle_is_proved():
     ids=["test", "lower bound", "upper bound", "result", "forgotten field", "error in a round"],
 )
 def test_a_wrong_loop_is_not_proved(old, new, lost):
+    assert has_failing_run(edit((old, new)))
     assert lost in list_open((old, new))
 
 

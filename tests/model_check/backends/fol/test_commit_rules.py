@@ -1,12 +1,13 @@
 """Each spelling of Raft's commit rule is proved to commit only what a majority has.
 
 The frame is a leader alone, which asserts that of each index that it commits. A rule that is off by
-one must not be proved.
+one has a call that fails this assertion, and must not be proved.
 """
 
 # ruff: noqa: E501  # a text stays on one line
 
 from dataclasses import replace
+from itertools import product
 from textwrap import indent
 
 import pytest
@@ -15,6 +16,7 @@ from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
+from ballotproof.spec.lang.nodes.description import roles_of
 
 from ....agree.two_engines import loaded
 
@@ -72,12 +74,31 @@ COUNTED = (
     f"c = 0\nfor m in sorted({ALL}, reverse=True):\n c += 1\n if c >= k:\n  self.commit(m)\n  break"
 )
 WRONG = {
-    "upper median": RULES["star"].replace("(len(xs) - 1)", "len(xs)"),
+    "above the median": RULES["star"].replace(
+        "(len(xs) - 1) // 2", "min((len(xs) + 1) // 2, len(xs) - 1)"
+    ),
     "the leader twice": RULES["plus"].replace("[self.size]", "[self.size, self.size]"),
     "one too few": RULES["each index"].replace(">= k", ">= k - 1"),
     "walks too far": RULES["walk forward"].replace("1 + sum", "2 + sum"),
     "searches too far": RULES["binary search"].replace(">= k", ">= k - 1"),
 }
+
+
+def has_failing_call(rule):
+    """Whether plain Python fails the assertion for a leader of three, with logs up to length 2."""
+    with loaded(FRAME.replace("RULE", indent(rule, " " * 8)).replace("Id: 2", "Id: 3")) as (model,):
+        (leader,) = roles_of(model.protocol)
+        leader.output = lambda *_: None
+        with model.universe() as universe:
+            me, *others = universe.elements[next(iter(model.sizes))]
+            for size, *match in product(range(3), repeat=3):
+                node = leader(me=me)
+                node.size, node.match = size, dict(zip(others, match, strict=True))
+                try:
+                    node.on_request(True)
+                except AssertionError:
+                    return True
+    return False
 
 
 def is_proved(rule, *, thorough):
@@ -92,12 +113,14 @@ def is_proved(rule, *, thorough):
 
 @pytest.mark.parametrize("name", RULES)
 def test_a_rule_is_proved(name):
+    assert not has_failing_call(RULES[name])
     assert is_proved(RULES[name], thorough=True)
 
 
 @pytest.mark.critical
 @pytest.mark.parametrize("name", WRONG)
 def test_a_rule_that_commits_too_much_is_not(name):
+    assert has_failing_call(WRONG[name])
     assert not is_proved(WRONG[name], thorough=False)
 
 
@@ -127,4 +150,5 @@ def test_a_rule_is_proved_without_triggers_but_not_its_twin(rule, right, wrong):
             results = ArgumentProver(conditions, ProverSettings(thorough=False)).prove(own)
         return all(x.status.holds for x in results.values())
 
+    assert has_failing_call(rule.replace(right, wrong))
     assert [is_argued(rule), is_argued(rule.replace(right, wrong))] == [True, False]

@@ -9,6 +9,7 @@ from ballotproof.model_check.induction.inference import terms as t
 from ballotproof.model_check.induction.plumbing.candidates import Candidate
 from ballotproof.model_check.runs.stages import inference, plumbing
 
+from ....agree.two_engines import has_failing_run
 from ....docs.command import run_here
 
 INFER = inference.run
@@ -108,6 +109,7 @@ def test_an_unsafe_twin_is_not_proved_from_the_candidates_of_the_safe_protocol(
     )
     assert prove(tmp_path, VOTES)[0] == 0
     twin = VOTES.replace("Durable[Value | None]", "Value | None")
+    assert has_failing_run(twin.replace("Id: 3, Value: 2}", "Id: 1, Value: 2}"))
     assert prove(tmp_path, twin)[0] in (12, 14)
 
 
