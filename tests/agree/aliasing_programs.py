@@ -127,6 +127,8 @@ FAMILIES: dict[str, tuple[Sequence[Any], ...]] = {
     "helpers": (KINDS, SOURCES, SECOND_NAMES[:2], BETWEEN[:2], CONTEXTS[:2], USES[:4], [0], [1]),
     "all": (KINDS, SOURCES, SECOND_NAMES, BETWEEN, CONTEXTS, USES, (0, 1, 2), (0, 1)),
 }  # fmt: skip
+SAMPLE = 100
+"""How many programs of each family the tests take."""
 STRIDE = 2_654_435_761
 """A prime above the size of each family, so that its multiples visit every program once."""
 

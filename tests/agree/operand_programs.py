@@ -126,6 +126,8 @@ FAMILIES = {
 }
 STRIDE = 1_000_003
 """A prime: the programs of a family are visited in this stride, so any range is a fair sample."""
+SAMPLE = 200
+"""How many programs of each family the tests take."""
 BATCH = 60
 
 HEAD = """
@@ -304,6 +306,16 @@ def _write_methods(number: int, program: str, test: str) -> str:
     else:
         body = _function_body(program, f"self.out = {test}")
     return indent(head + indent(body, " " * 4), " " * 4) + "\n"
+
+
+def write_sample(family: str) -> Iterator[tuple[str, str]]:
+    """Yield each program of the sample that does not always raise, with a module of its own."""
+    for program in programs_of(family, 0, SAMPLE):
+        with warnings.catch_warnings(action="ignore", category=SyntaxWarning):
+            values = python_values(program)
+        if not all(isinstance(x, Exception) for x in values):
+            action = _write_methods(0, program, _test_of(values))
+            yield program, HEAD.replace("LAST", "1") + action + TAIL
 
 
 def _check_batch(batch: dict[str, str], engines: Sequence[str]) -> Iterator[str]:

@@ -6,18 +6,16 @@ import math
 
 import pytest
 
-from .aliasing_programs import FAMILIES, STRIDE, check_family, family_size
+from ..model_check.frontend.acceptance import count_rows
+from .aliasing_programs import FAMILIES, SAMPLE, STRIDE, check_family, family_size
 from .random_aliasing import check_seeds
-
-SAMPLE = 100
-REFUSED = {"names": 85, "places": 76, "helpers": 58, "all": 84}
 
 
 @pytest.mark.critical
 @pytest.mark.parametrize("family", FAMILIES)
 def test_a_sample_is_refused_or_agrees(family: str) -> None:
-    refused = REFUSED[family]
-    assert check_family(family, SAMPLE) == {"refused": refused, "agrees": SAMPLE - refused}
+    refused, accepted = count_rows(f"aliasing, {family}")
+    assert check_family(family, SAMPLE) == {"refused": refused, "agrees": accepted}
 
 
 @pytest.mark.parametrize("family", FAMILIES)
@@ -26,4 +24,5 @@ def test_the_order_visits_every_program(family: str) -> None:
 
 
 def test_random_programs_are_refused_or_agree() -> None:
-    assert check_seeds(0, SAMPLE) == {"refused": 75, "agrees": SAMPLE - 75}
+    refused, accepted = count_rows("aliasing, random")
+    assert check_seeds(0, SAMPLE) == {"refused": refused, "agrees": accepted}

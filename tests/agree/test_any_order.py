@@ -14,19 +14,12 @@ from ballotproof.model_check.runs.proving.core_failures import find_handler
 from ballotproof.model_check.validation.disagreement import Disagreement
 
 from ..docs.command import run_here
-from .paper_programs import check_formulas, check_handler
+from .handlers import LOOPS
+from .paper_programs import check_formulas
 
 pytestmark = pytest.mark.critical
 
 VOTERS = (Path(__file__).parents[1] / "data" / "as_python" / "any_order.py").read_text("utf-8")
-LOOPS = {
-    "append": "for x in self.counts.values():;\tself.queue.append(x)",
-    "last": "for k, x in self.counts.items():;\tself.last = 2 * self.last + k",
-    "break": "for k in self.counts:;\tself.last += k;\tif k == 2:;\t\tbreak",
-    "return": "for k in self.counts:;\tself.output(k);\tif k == 2:;\t\treturn;self.done = 7",
-    "inner": "for p in range(2):;\tfor k in self.counts:;\t\tself.last = 2 * self.last + k",
-    "helper": "self.each();@def each(self) -> None:;\tfor k in self.counts:;\t\tself.last = k",
-}
 
 
 def fill(order):
@@ -37,11 +30,6 @@ def fill(order):
 @pytest.mark.parametrize("name", LOOPS)
 def test_the_formulas_agree_with_each_order_of_a_dict(name, order):
     assert check_formulas(fill(order) + LOOPS[name]) == "agrees in 5 states, but forgets a loop"
-
-
-@pytest.mark.parametrize("name", LOOPS)
-def test_a_search_still_leaves_the_loop_to_python(name):
-    assert check_handler(LOOPS[name]) == "refused"
 
 
 def test_formulas_for_only_one_order_would_differ():

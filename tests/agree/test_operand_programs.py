@@ -6,20 +6,10 @@ import math
 
 import pytest
 
-from .operand_programs import FAMILIES, STRIDE, check_programs, family_size, programs_of
+from ..model_check.frontend.acceptance import count_rows
+from .operand_programs import FAMILIES, SAMPLE, STRIDE, check_programs, family_size, programs_of
 
 ENGINES = ["interpreter", "inlined", "native", "step", "circuit"]
-SAMPLE = 200
-COUNTS = {
-    "unary": (70, 53),
-    "binary": (47, 10),
-    "left raises": (54, 9),
-    "right raises": (54, 9),
-    "left optional": (51, 13),
-    "right optional": (48, 14),
-    "ternary": (60, 13),
-}
-"""How many of each family's sample are refused, and how many accepted. The rest always raise."""
 
 ONCE_WRONG = [
     "replace(self.reply, k=1)",
@@ -37,7 +27,7 @@ ONCE_WRONG = [
 
 @pytest.mark.parametrize("family", FAMILIES)
 def test_a_sample_is_refused_or_agrees(family: str) -> None:
-    refused, accepted = COUNTS[family]
+    refused, accepted = count_rows(f"operands, {family}")
     outcomes = check_programs(programs_of(family, 0, SAMPLE), ENGINES, well_typed=True)
     assert outcomes == {"refused": refused} | {f"{x}: agrees": accepted for x in ENGINES}
 

@@ -7,19 +7,14 @@ after `+` must be translated, and agree with plain Python. One after `-` must be
 import importlib
 import pkgutil
 import re
-from pathlib import Path
 
 import pytest
 
 from ballotproof.model_check.frontend import normal_form
 
 from ....agree.paper_programs import check_handler
+from .conditions import CASES
 
-TEXT = Path(__file__).with_name("conditions.txt").read_text("utf-8").replace("\\t", "\t")
-CASES = {
-    name: [(x[0], x[2:]) for x in lines.splitlines()]
-    for name, lines in re.findall(r"(?m)^\[(\w+)\]\n((?:[+-] .*\n)+)", TEXT)
-}
 WITHOUT_REWRITES = {"consumption", "normalise", "refusals"}
 
 
