@@ -36,10 +36,11 @@ MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fa
 describe = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 help:
-	@$(foreach target,check test fix serve ci help-all,$(call describe,$(target));)
+	@$(foreach target,check prove zoo test test-changed fix serve ci test-release clean,$(call describe,$(target));)
+	@echo "tests/README.md has the other targets, and \`make help-all\` lists them."
 	@echo "The first call installs what it needs into $(VENV): half a minute."
 
-help-all:  ## all targets: proofs, known bugs, soak tests, benchmarks, releases
+help-all:
 	@$(call describe,[a-z-]+)
 
 # One recipe for both: $(1) is what to install, $(2) the records to leave. setuptools builds
@@ -179,7 +180,7 @@ test: lint  ## lint, mypy and the quick tests (about five minutes on two cores; 
 	$(MAKE) --no-print-directory --jobs 2 pytest $(if $(ONLY),,mypy)
 
 pytest: $(READY_DEV) kernels
-	$(PYTEST) -rfE $(TESTS)
+	$(PYTEST) -rfE $(TESTS) $(RESUME)
 
 test-changed: lint kernels  ## two seconds of each test that your uncommitted changes may affect (SINCE=main)
 	$(PYTEST) --level quick --seconds 2 -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
@@ -208,21 +209,22 @@ ci-survey: survey check
 ci-quick: test
 ci-slow: player docs test-chosen
 
-# What has passed is kept in a folder that is named after the sources. Without git, nothing resumes.
+# tests/levels/release.py keeps what has passed, and the output of each part.
 # The first parts use one processor each, so two run at a time, the longest first.
 PARTS := test-old-programs test-old-data test-wheel-versions pyright docs mypy player lint survey test-newest-python test-all test-nightly
 ON_ALL_PROCESSORS := survey test-newest-python test-all test-nightly
-SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 
 test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (several hours; PARTS= takes some)
-	@export PASSED=build/release/$$($(SOURCES_SUM)); mkdir -p $$PASSED; \
-	$(MAKE) --no-print-directory --jobs 2 $(call output_sync,recurse) kernels \
-		$(addprefix pass-,$(filter-out $(ON_ALL_PROCESSORS),$(PARTS))) && \
-	$(MAKE) --no-print-directory kernels $(addprefix pass-,$(filter $(ON_ALL_PROCESSORS),$(PARTS)))
+	@$(MAKE) --no-print-directory --keep-going --jobs 2 $(call output_sync,recurse) kernels \
+		$(addprefix pass-,$(filter-out $(ON_ALL_PROCESSORS),$(PARTS))); first=$$?; \
+	$(MAKE) --no-print-directory --keep-going kernels $(addprefix pass-,$(filter $(ON_ALL_PROCESSORS),$(PARTS))) && \
+	exit $$first
 
+# A test that takes very long prints its stack, and goes on. A dry run must not count as a pass.
 pass-%:
-	@test -f $(PASSED)/$* || $(MAKE) --no-print-directory $* RESUME="--resume $(PASSED)/cases"
-	@touch $(PASSED)/$*; echo "passed: $*"
+	@$(if $(findstring n,$(firstword -$(MAKEFLAGS))),,$(BIN)/python -m tests.levels.release $*) \
+		$(MAKE) --no-print-directory $* \
+		RESUME="--resume=build/release/$*.cases -o faulthandler_exit_on_timeout=false"
 
 test-all: $(READY_DEV) kernels
 	$(PYTEST) $(NOT_NIGHTLY) $(RESUME)

@@ -16,8 +16,6 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 51  # the last 50 commits choose the slow tests
       - uses: actions/setup-python@v5
         with:
           python-version: "3.13"

@@ -10,7 +10,6 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
         with:
@@ -26,8 +25,25 @@ jobs:
           sudo apt-get update
           sudo apt-get install --yes etcd-server python3-venv rumur spin texlive-latex-extra
           sudo systemctl stop etcd
+      # GitHub ends a job after six hours. If you run it again, it goes on from what has passed.
+      - uses: actions/cache/restore@v4
+        with:
+          path: build/release
+          key: release-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: release-${{ github.run_id }}-
       # As root, because the tests cut the network between servers with network namespaces.
       - run: sudo env "PATH=$PATH" make test-release
+        timeout-minutes: 340  # leaves time to save it
+      - if: always()
+        uses: actions/cache/save@v4
+        with:
+          path: build/release
+          key: release-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: release-logs
+          path: build/release
   arm:
     runs-on: ubuntu-24.04
     container: debian:12

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from .durations import Durations, function_of, log_duration
+from .release import hash_files, key_of_case
 from .selection import Case, choose_for_ci, choose_quick, fit_each_test
 
 WAITING_COST = 0.4
@@ -15,6 +16,7 @@ WAITING_COST = 0.4
 VERY_LONG_S = 120
 """A release starts with such tests, so that none runs alone at the end."""
 HAS_PASSED = pytest.StashKey[bool]()
+DIGESTS = pytest.StashKey[dict]()
 
 
 def pytest_addoption(parser):
@@ -27,6 +29,13 @@ def pytest_addoption(parser):
 def pytest_configure(config):
     if config.option.level == "quick":
         config.option.sample = True
+    if config.option.resume:
+        config.stash[DIGESTS] = hash_files()
+
+
+def name_pass(item):
+    """Return the line of `--resume` that says that a case has passed on today's files."""
+    return f"{key_of_case(item.config.stash[DIGESTS], item.nodeid)} {item.nodeid}"
 
 
 def speed_of(item, is_sample=False):
@@ -56,7 +65,7 @@ def pytest_collection_modifyitems(config, items):
         kept = find_added_by_ci(items)
     if config.option.resume and config.option.resume.exists():
         passed = set(config.option.resume.read_text("utf-8").splitlines())
-        kept = [x for x in kept if x.nodeid not in passed]
+        kept = [x for x in kept if name_pass(x) not in passed]
     if config.option.resume:
         durations = Durations()
         kept.sort(key=lambda x: -(durations.estimate(x.nodeid, speed_of(x)) // VERY_LONG_S))
@@ -103,6 +112,10 @@ def find_added_by_ci(items):
 def pytest_runtest_makereport(item):
     report = yield
     item.stash[HAS_PASSED] = item.stash.get(HAS_PASSED, True) and report.passed
+    if report.failed and (resume := item.config.option.resume):  # the run may never reach its end
+        output = "".join(text for _, text in report.sections)
+        with resume.with_suffix(".failures").open("a", encoding="utf-8") as file:
+            file.write(f"{time.ctime()} {item.nodeid}\n{report.longreprtext}\n{output}\n")
     return report
 
 
@@ -121,7 +134,7 @@ def pytest_runtest_protocol(item):
         log_duration(item.nodeid, speed_of(item, option.sample), seconds)
         if option.resume:
             with option.resume.open("a", encoding="utf-8") as file:
-                file.write(f"{item.nodeid}\n")
+                file.write(f"{name_pass(item)}\n")
     return result
 
 

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from ..affected import ROOT
+from ..affected import ROOT, git
 from .selection import OTHER_S
 
 pytestmark = pytest.mark.skipif(
@@ -89,10 +89,17 @@ def test_a_marker_that_names_no_case_fails_its_test(suite):
 
 def test_a_release_resumes_with_what_has_not_passed(suite):
     test = "import os\ndef test_flag(): assert os.path.exists('flag')\n"
-    (suite / "tests/test_b.py").write_text(test, "utf-8")
+    (suite / "tests/test_b.py").write_text(f"{test}PAGE = 'README.md'\n", "utf-8")
+    (suite / ".gitignore").write_text("/*\n!/tests\n!/README.md\n__pycache__\n", "utf-8")
+    git("init", root=suite)
     assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == ALL
+    assert "os.path.exists('flag')" in (suite / "passed.failures").read_text("utf-8")
     (suite / "flag").touch()
     assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == {"flag"}
+    (suite / "README.md").write_text("A corrected sentence.", "utf-8")
+    assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == {"flag"}
+    (suite / "tests/helper.py").touch()
+    assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == ALL | {"flag"}
     subprocess.run([sys.executable, "-m", "tests.levels.durations"], cwd=suite, check=True)
     assert (
         "tests/test_b.py\n  test_flag quick" in (suite / "tests/levels/durations.txt").read_text()

@@ -57,3 +57,12 @@ def test_a_release_has_every_stage_of_ci() -> None:
     assert wanted - parts == {"test-wheel"}
     assert "test-newest-python" in parts
     assert "test-wheel-versions" in parts  # the same tests and more, on two versions of Python
+
+
+def test_make_or_the_page_of_the_tests_lists_each_target() -> None:
+    makefile = read("Makefile") + read("tests/installed/targets.mk")
+    (everyday,) = re.findall(r"foreach target,([^,]*),", makefile)
+    described = set(re.findall(r"(?m)^([a-z-]+):.*## ", makefile))
+    named = set(re.findall(r"`make ([a-z-]+)", read("tests/README.md")))
+    assert len(everyday.split()) <= 10
+    assert described - named - set(everyday.split()) == set()
