@@ -68,11 +68,12 @@ def _reachable_code(protocol: type[Any]) -> list[Any]:
 
 
 def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
+    """``__init_subclass__`` runs only when a class is defined, so what it names is left out."""
     for base in reversed(cls.__mro__[:-1]):
         getters = (x.fget for x in vars(base).values() if type(x) is property)
         static = (x for x in vars(base).values() if isinstance(x, staticmethod | classmethod))
         members: list[Any] = [*methods_in_class_body(base).values(), *getters]
-        members += (x.__func__ for x in static)
+        members += (x.__func__ for x in static if x is not vars(base).get("__init_subclass__"))
         yield from filter(is_user_function, members)
 
 

@@ -20,6 +20,7 @@ from ballotproof.spec import broken
 from ballotproof.spec.lang.cluster import Cluster
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.leniency import as_in_host
+from ballotproof.spec.lang.nodes.extensions import find_extensions
 from ballotproof.spec.nodes import features, progress, raft
 from ballotproof.spec.nodes.features.feature import Feature
 from ballotproof.spec.nodes.raft_members import RaftMembers
@@ -69,6 +70,12 @@ def test_the_common_base_has_the_states_of_raft():
     model = raft.MODELS[0]
     evidence = check(replace(model, protocol=PlainCluster, expect=None)).evidence
     assert (evidence.states, evidence.depth) == (model.expect.states, model.expect.depth)
+
+
+def test_only_a_feature_with_members_has_configurations_among_its_entries():
+    """The check of the order of the bases names `RaftMembers`, but is no part of a node's code."""
+    assert raft.Entry not in find_extensions([Plain])
+    assert raft.Entry in find_extensions([features.JointConsensus])
 
 
 @pytest.mark.parametrize("name", features.__all__)
