@@ -33,20 +33,8 @@ FOLLOWING = (
 class AsyncDiskLemmas(RaftProof, AsyncDiskCluster):
     """The lemmas of Raft, in which a server holds an entry only once it is on its disk."""
 
-    def observe(self, s: Id) -> None:
-        term, log, candidate = self.term(s), self.nodes[s].log, self.nodes[s].voted_for
-        if candidate is not None:
-            self.voted.add((s, term, candidate))
-        for i in range(len(log)):
-            if self.entry(s, i).term == term and i < len(self.nodes[s].disk):
-                self.held.add((s, term, i))
-        if self.leads(s):
-            self.elected.add((term, s))
-            for j in range(len(log)):
-                self.led.add((term, j, self.recorded(self.entry(s, j))))
-            for k in range(len(log)):
-                if k < self.nodes[s].commit_index and self.entry(s, k).term == term:
-                    self.decided.add((term, k))
+    def holds_entry(self, s: Id, i: int) -> bool:
+        return self.entry(s, i).term == self.term(s) and i < len(self.nodes[s].disk)
 
     @lemma
     def disk_is_prefix(self) -> bool:

@@ -76,3 +76,5 @@ MODELS = [
         expect=Holds(),
     ),
 ]
+
+COMPANIONS = {AsyncApplyCluster: {"proof": "ballotproof.proofs.nodes.features.async_apply"}}

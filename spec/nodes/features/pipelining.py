@@ -99,13 +99,13 @@ class Pipelining(Feature):
 
     def store_batch(self, prev: int, entries: tuple[Entry, ...]) -> None:
         """A batch that has nothing new must not shorten the log: it may be a late one."""
+        end = prev + len(entries)
         new = min(
-            (i for i in range(len(entries)) if self.is_new(prev + i + 1, entries[i])),
-            default=len(entries),
+            (i for i in range(prev, end) if self.is_new(i + 1, entries[i - prev])), default=end
         )
-        if new < len(entries):
-            self.store(prev + new + 1, entries[new])
-            self.log += entries[new + 1 :]
+        if new < end:
+            self.store(new + 1, entries[new - prev])
+            self.log += entries[new - prev + 1 :]
 
 
 class PipeliningCluster(RaftCluster, Cluster[Pipelining]):
@@ -122,4 +122,7 @@ MODELS = [
     ),
 ]
 
-COMPANIONS = {Pipelining: {"promise": "ballotproof.spec.nodes.features._promises::entries_stream"}}
+COMPANIONS = {
+    Pipelining: {"promise": "ballotproof.spec.nodes.features._promises::entries_stream"},
+    PipeliningCluster: {"proof": "ballotproof.proofs.nodes.features.pipelining"},
+}

@@ -142,5 +142,8 @@ MODELS = [
 RETRANSMITTED = {FirstChunk: ["index", "value"]}
 
 COMPANIONS = {
-    SnapshotChunks: {"promise": "ballotproof.spec.nodes.features._promises::follower_gets_snapshot"}
+    SnapshotChunks: {
+        "promise": "ballotproof.spec.nodes.features._promises::follower_gets_snapshot"
+    },
+    SnapshotChunksCluster: {"proof": "ballotproof.proofs.nodes.features.snapshot_chunks"},
 }

@@ -116,4 +116,7 @@ MODELS = [
     ),
 ]
 
-COMPANIONS = {Transfer: {"promise": "ballotproof.spec.nodes.features._promises::transfer_succeeds"}}
+COMPANIONS = {
+    Transfer: {"promise": "ballotproof.spec.nodes.features._promises::transfer_succeeds"},
+    TransferCluster: {"proof": "ballotproof.proofs.nodes.features.transfer"},
+}
