@@ -18,6 +18,7 @@ from html import escape
 import msgspec
 
 from ..support.json_text import encode_json
+from .obligations.names import ObligationKey, unprimed
 from .obligations.proof_obligations import VerificationConditions
 
 __all__ = ["DEFINED", "LemmaGraph", "render_dot", "render_svg", "render_text"]
@@ -49,10 +50,11 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         """Build the graph from each obligation's lemmas, primed or not; None means unproved."""
         made: dict[str, tuple[str, ...]] = {}
         for name, found in lemmas.items():
-            claim = _property_in_obligation_name(name)
-            if f"any state/{claim}" in lemmas and name != f"any state/{claim}":
+            claim = ObligationKey.parse(name).claim
+            implication = str(ObligationKey.of_implication(claim))
+            if implication in lemmas and name != implication:
                 continue
-            used = dict.fromkeys(x.removesuffix("'") for x in found or ())
+            used = dict.fromkeys(unprimed(x) for x in found or ())
             others = [x for x in conditions.invariant_order_indices if x in used and x != claim]
             if others:
                 made[name] = tuple(others)
@@ -60,7 +62,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         every = [*conditions.invariant_order_indices, *steps]
         claims = [x for x in every if x not in conditions.goals]
         claims += [x for x in conditions.goals if x in every]
-        if any(_property_in_obligation_name(name) == conditions.definedness_label for name in made):
+        if any(ObligationKey.parse(name).claim == conditions.definedness_label for name in made):
             claims.append(conditions.definedness_label)
         return cls(proof=proof, goals=conditions.goals, claims=tuple(claims), conditions=made)
 
@@ -70,9 +72,9 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         the lemma."""
         made: dict[tuple[str, str], list[str]] = {}
         for name, lemmas in self.conditions.items():
-            row, _, _ = name.partition("/")
+            subject, claim = ObligationKey.parse(name)
             for lemma in lemmas:
-                made.setdefault((lemma, _property_in_obligation_name(name)), []).append(row)
+                made.setdefault((lemma, claim), []).append(subject)
         place = {x: i for i, x in enumerate(self.claims)}
         order = sorted(made, key=lambda a: (place[a[1]], place[a[0]]))
         return {arrow: tuple(made[arrow]) for arrow in order}
@@ -132,11 +134,6 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         for claim in self.topological_order:
             layers[depth[claim]].append(claim)
         return _reduce_crossings(layers, arrows)
-
-
-def _property_in_obligation_name(condition: str) -> str:
-    """Return the property in an obligation's name: ``agreement`` in ``accept/agreement``."""
-    return condition.partition("/")[2]
 
 
 SWEEPS = 8

@@ -19,6 +19,7 @@ from ...spec.lang.classes import dataclass
 from .argument.prover import ArgumentProver
 from .bounded.cores import NotInductive, OnDemand
 from .bounded.finite_instance import FiniteInstance, ObligationStatus
+from .obligations.names import unprimed
 from .obligations.proof_obligations import (
     ObligationKind,
     ProofObligation,
@@ -82,18 +83,18 @@ class LemmaSubsetUnsatCores(OnDemand):
     def finite(self) -> FiniteInstance | None:
         return self._whole.finite()
 
-    def core(self, cell: ProofObligation) -> tuple[str, ...] | None:
+    def core(self, obligation: ProofObligation) -> tuple[str, ...] | None:
         """Return the unsat core. **Errors** NotInductive when the obligation fails on the
         instance."""
         finite = self.finite()
-        if finite is None or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
+        if finite is None or obligation.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
-        if cell.property_name in self.conditions.premises:
+        if obligation.property_name in self.conditions.premises:
             return None
         names = tuple(self.conditions.invariants_by_name)
-        match finite.check_obligation(cell, names):
+        match finite.check_obligation(obligation, names):
             case ObligationStatus.HOLDS:
-                found = finite.unsat_core(cell, names)
+                found = finite.unsat_core(obligation, names)
                 return tuple(x for x in names if x in found)
             case ObligationStatus.FAILS:
                 raise NotInductive(f"false of the instance `{finite.model.name}`")
@@ -131,8 +132,10 @@ class LemmaMinimiser:
             if self.bounded:
                 return conditions, {}
             results = self.prove_for_every_size(conditions)
-            open_cells = (c for c in conditions.obligations if not results[c.name].status.holds)
-            lost = self.lemmas_with_failed_obligations(open_cells, "is not proved")
+            open_obligations = (
+                c for c in conditions.obligations if not results[c.name].status.holds
+            )
+            lost = self.lemmas_with_failed_obligations(open_obligations, "is not proved")
             if lost is None:
                 return None
             if not lost:
@@ -166,12 +169,14 @@ class LemmaMinimiser:
                 return conditions
             conditions = without_lemmas(conditions, lost)
 
-    def has_cached_proof(self, conditions: VerificationConditions, cell: ProofObligation) -> bool:
+    def has_cached_proof(
+        self, conditions: VerificationConditions, obligation: ProofObligation
+    ) -> bool:
         """Return whether an obligation has a proof from lemmas that are all still present."""
         names = conditions.invariants_by_name
         return any(
-            all(x.removesuffix("'") in names for x in known.lemmas)
-            for known in self.memory.get(cell.name, ())
+            all(unprimed(x) in names for x in known.lemmas)
+            for known in self.memory.get(obligation.name, ())
         )
 
     def prove_for_every_size(
@@ -186,16 +191,16 @@ class LemmaMinimiser:
         return results
 
     def lemmas_with_failed_obligations(
-        self, open_cells: Iterable[ProofObligation], said: str
+        self, open_obligations: Iterable[ProofObligation], said: str
     ) -> set[str] | None:
         """Return the lemmas whose obligations failed; None if a failure concerns a property that
         must stay, or the definedness of an action."""
         found: set[str] = set()
-        for cell in open_cells:
-            if cell.property_name in self.kept or not cell.property_name:
-                self._why = f"{cell.name} {said}"
+        for obligation in open_obligations:
+            if obligation.property_name in self.kept or not obligation.property_name:
+                self._why = f"{obligation.name} {said}"
                 return None
-            found.add(cell.property_name)
+            found.add(obligation.property_name)
         return found
 
     def run(self, report: Report | None = None) -> MinimalProof:

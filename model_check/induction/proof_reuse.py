@@ -25,6 +25,7 @@ from ..answers.variant_comparison import ProofReuseResult
 from ..discovery.companions import companions_of, load_companion
 from ..discovery.discover import PROOFS, shipped_modules, shipped_proofs
 from ..ir import nodes as n
+from .obligations.names import IN_ANY_STATE, ObligationKey, is_primed, unprimed
 from .obligations.proof_obligations import (
     ProofObligation,
     VerificationConditions,
@@ -119,11 +120,11 @@ def inherit_solver_hints(known: Proof, proof: Proof) -> Proof:
     """
     conditions = generate_obligations(proof)
     names = {"defined", *conditions.invariants_by_name, *(p.name for p in conditions.steps)}
-    rows = {"", "any state", "init", *names, *(a.name for a in conditions.spec.actions)}
+    rows = {"", IN_ANY_STATE, "init", *names, *(a.name for a in conditions.spec.actions)}
     hints = {
-        cell: tuple(x for x in used if x.removesuffix("'") in names)
-        for cell, used in known.lemmas.items()
-        if cell.rpartition("/")[0] in rows and cell.rpartition("/")[2] in names
+        text: tuple(x for x in used if unprimed(x) in names)
+        for text, used in known.lemmas.items()
+        if (key := ObligationKey.parse(text)).subject in rows and key.claim in names
     }
     # These triggers follow only hints, which an invariant of the variant's own would lack.
     is_hinted = (
@@ -268,9 +269,9 @@ def _is_proved_with_dependencies(
     result = results.get(name)
     if result is None:  # untouched
         return True
-    assumed = [x for x in result.lemmas if x.endswith("'") or result.status is ProofStatus.IMPLIED]
+    assumed = [x for x in result.lemmas if is_primed(x) or result.status is ProofStatus.IMPLIED]
     return result.status.holds and all(
-        _is_proved_with_dependencies(action, f"{action}/" + x.removesuffix("'"), results)
+        _is_proved_with_dependencies(action, str(ObligationKey(action, unprimed(x))), results)
         for x in assumed
     )
 

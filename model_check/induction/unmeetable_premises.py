@@ -36,7 +36,7 @@ def is_premise_unmeetable(conditions: VerificationConditions, name: str) -> bool
     )
     prover = Prover(alone, ProverSettings(jobs=1, thorough=False))
     try:
-        cells = (x for x in alone.obligations if x.part in PARTS)
-        return all(prover.prove([x])[x.name].status.holds for x in cells)
+        obligations = (x for x in alone.obligations if x.part in PARTS)
+        return all(prover.prove([x])[x.name].status.holds for x in obligations)
     except Unsupported:
         return False

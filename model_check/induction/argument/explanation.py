@@ -35,19 +35,19 @@ ANY = "_"
 """Stands for a value that the query does not mention."""
 
 
-def name_handler(cell: ProofObligation, case: SymbolicActionResult | None) -> str:
+def name_handler(obligation: ProofObligation, case: SymbolicActionResult | None) -> str:
     """Name an action with the class of the message that it takes, as in ``receive(Prepare)``."""
-    if cell.part is ObligationKind.DEFINED:
-        return cell.name.partition("/")[0]
+    if obligation.part is ObligationKind.DEFINED:
+        return obligation.key.subject
     given = case.parameters.values() if case else ()
     records = [x.sort for x in given if isinstance(x, v.RecordValue)]
     names = ", ".join(x.name for x in records if ir.untag(x) is x)
-    return f"{cell.action_label}({names})" if names else cell.action_label
+    return f"{obligation.action_label}({names})" if names else obligation.action_label
 
 
 def explain_failure(
     encoder: QueryEncoder,
-    cell: ProofObligation,
+    obligation: ProofObligation,
     case: SymbolicActionResult | None,
     failure: Failure,
     gap: Obstacle | None = None,
@@ -56,13 +56,13 @@ def explain_failure(
     ``gap``, its world is a counterexample only to the formulas."""
     world = failure.world
     found = HandlerAnswer(
-        name_handler(cell, case),
+        name_handler(obligation, case),
         Answer.UNDECIDED if world is None else Answer.NOT_INDUCTIVE,
-        _find_conjunct(encoder, cell, failure),
+        _find_conjunct(encoder, obligation, failure),
         () if case is None else (*dict.fromkeys(_list_tests(case, failure)),),
-        () if world is None else (*_Printer(encoder, world).describe(cell, case),),
+        () if world is None else (*_Printer(encoder, world).describe(obligation, case),),
         failure.needed,
-        advise(encoder, cell, failure) if world is None else None,
+        advise(encoder, obligation, failure) if world is None else None,
     )
     if gap is None:
         return found
@@ -94,15 +94,17 @@ def find_partial_expression(
     )
 
 
-def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Quote | None:
+def _find_conjunct(
+    encoder: QueryEncoder, obligation: ProofObligation, failure: Failure
+) -> Quote | None:
     """Return the innermost expression of the lemma that has the wrong value, or may have."""
-    if cell.part is ObligationKind.DEFINED or cell.goal is None:
+    if obligation.part is ObligationKind.DEFINED or obligation.goal is None:
         if (e := find_partial_expression(encoder, failure.subgoal, failure.world)) is None:
             return None
         problem = describe_problem(e) or ""
         return Quote(str(e.span), text_of(e.span), False, problem, is_loop_invariant(e))
     chain = _follow_origins(failure.subgoal, failure.world)
-    own = {e.span for e in walk.subexpressions(cell.goal.body)}
+    own = {e.span for e in walk.subexpressions(obligation.goal.body)}
     found = [
         (e, not is_true)
         for f, is_true in reversed(chain)
@@ -110,9 +112,9 @@ def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failur
         if e.span in own and text_of(e.span)
     ]
     # A line of the lemma's own file says more than one of a helper of the protocol.
-    home = cell.goal.span.file
+    home = obligation.goal.span.file
     found.sort(key=lambda x: x[0].span.file != home)
-    wrong_part, value = found[0] if found else (cell.goal.value, False)
+    wrong_part, value = found[0] if found else (obligation.goal.value, False)
     while not value and isinstance(wrong_part, n.Fold) and wrong_part.op is n.FoldOp.ALL:
         wrong_part = wrong_part.body
     return _quote(wrong_part.span, value) if text_of(wrong_part.span) else None
@@ -148,15 +150,17 @@ class _Printer:
         self._encoder, self._world = encoder, world
         self._sorts = {x.__name__: x for x in sorts_of(encoder.conditions.proof.protocol)}
 
-    def describe(self, cell: ProofObligation, case: SymbolicActionResult | None) -> Iterator[str]:
+    def describe(
+        self, obligation: ProofObligation, case: SymbolicActionResult | None
+    ) -> Iterator[str]:
         """Yield the step, and each field. A change is ``old -> new``, and a new element ``+x``."""
         encoder, spec = self._encoder, self._encoder.conditions.spec
         before = after = encoder.before
         if case is not None:
             given = ", ".join(f"{name}={self.show(x)}" for name, x in case.parameters.items())
-            yield f"{cell.action_name}({given})"
+            yield f"{obligation.action_name}({given})"
             after = case.fields
-            before = after if encoder.conditions.is_initiation(cell) else before
+            before = after if encoder.conditions.is_initiation(obligation) else before
         for x in spec.fields:
             if (
                 is_in_cluster_model(x.span)

@@ -21,6 +21,7 @@ from ...backends.fol.solver import SharedContext, cvc5_version
 from ...ir import nodes as n
 from ...native.machine.cache import hash_key_parts
 from ..bounded.cores import NOT_INDUCTIVE
+from ..obligations.names import IN_ANY_STATE, ObligationKey, is_primed, primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..records.format import Parts
 from ..records.recording import record_search
@@ -111,7 +112,7 @@ class ArgumentProver(Prover):
 
     def prove(
         self,
-        cells: Sequence[ProofObligation],
+        obligations: Sequence[ProofObligation],
         report: Callable[[ObligationResult], None] | None = None,
         is_refuted: Callable[[Sequence[str]], bool] | None = None,  # it is quick
     ) -> dict[str, ObligationResult]:
@@ -124,18 +125,20 @@ class ArgumentProver(Prover):
         """
         self._in_haste = True  # so that workers start only if there is enough to do
         self._is_brief, self._held, self._may_persist = True, {}, True
-        if refused := {x.action_label for x in cells if self._is_refused(x)}:  # to be mended first
-            first = (x for x in cells if x.action_label in refused)
+        if refused := {
+            x.action_label for x in obligations if self._is_refused(x)
+        }:  # to be mended first
+            first = (x for x in obligations if x.action_label in refused)
             return {
                 x.name: self.trivial_or_cached_result(x) or self.prove_obligation(x) for x in first
             }
         found: dict[str, ObligationResult] = {}
-        own = [x for x in cells if x.property_name not in self._inherited]
-        for some in (own, cells) if 0 < len(own) < len(cells) else (cells,):
+        own = [x for x in obligations if x.property_name not in self._inherited]
+        for some in (own, obligations) if 0 < len(own) < len(obligations) else (obligations,):
             for self._is_brief in (True, False):
                 if self._is_brief or self._needs_second_round(found):
                     self._held, self._implied, self._positions = found, {}, {}
-                    found = self._prove_round(cells, some, report)
+                    found = self._prove_round(obligations, some, report)
         self._is_brief, self._held, self._begun = False, {}, {}
         return found
 
@@ -148,49 +151,49 @@ class ArgumentProver(Prover):
         foreign = (x.name for x in conditions.invariants if x.span.file != home.file)
         return set(foreign) - own
 
-    def _is_refused(self, cell: ProofObligation) -> bool:
+    def _is_refused(self, obligation: ProofObligation) -> bool:
         """Whether an obligation is about a step that has no first-order form."""
-        if cell.action is None or cell.part is not ObligationKind.CONSECUTION:
+        if obligation.action is None or obligation.part is not ObligationKind.CONSECUTION:
             return False
-        if self.trivial_or_cached_result(cell) is not None:
+        if self.trivial_or_cached_result(obligation) is not None:
             return False
-        if cell.action_label not in self._refusals:
+        if obligation.action_label not in self._refusals:
             try:
-                self.encoder_for_options(BY_DEPTH).action_cases(cell.action)
-                self._refusals[cell.action_label] = False
+                self.encoder_for_options(BY_DEPTH).action_cases(obligation.action)
+                self._refusals[obligation.action_label] = False
             except Unsupported:
-                self._refusals[cell.action_label] = True
-        return self._refusals[cell.action_label]
+                self._refusals[obligation.action_label] = True
+        return self._refusals[obligation.action_label]
 
     def _needs_second_round(self, found: Mapping[str, ObligationResult]) -> bool:
         """Whether more effort may complete the proof. An invariant that is not declared to follow
         from others has two ways to hold, so it takes a counterexample to each."""
         ways: dict[str, dict[bool, set[Answer]]] = {}
         for result in (x for x in found.values() if x.handlers):
-            action, _, name = result.name.partition("/")
-            is_implication = action == "any state" and name in self.conditions.invariants_by_name
+            subject, name = result.key
+            is_implication = subject == IN_ANY_STATE and name in self.conditions.invariants_by_name
             own = ways.setdefault(name, {}).setdefault(is_implication, set())
             own.update(x.answer for x in result.handlers)
         is_wrong = any(all(Answer.NOT_INDUCTIVE in x for x in y.values()) for y in ways.values())
         is_doubted = self.settings.resources > RESOURCES
         return self.settings.thorough and bool(ways) and (is_doubted or not is_wrong)
 
-    def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
-        held = self._held.get(cell.name)
+    def trivial_or_cached_result(self, obligation: ProofObligation) -> ObligationResult | None:
+        held = self._held.get(obligation.name)
         if held and held.status is ProofStatus.PROVED:
-            if self.is_lemma_use_non_circular(cell, held.lemmas):
+            if self.is_lemma_use_non_circular(obligation, held.lemmas):
                 return held
         elif held and held.handlers and (self._is_brief or _has_had_full_effort(held)):
             return held
-        return super().trivial_or_cached_result(cell)
+        return super().trivial_or_cached_result(obligation)
 
     def _prove_round(
         self,
         every: Sequence[ProofObligation],
-        cells: Sequence[ProofObligation],
+        obligations: Sequence[ProofObligation],
         report: Callable[[ObligationResult], None] | None,
     ) -> dict[str, ObligationResult]:
-        """Derive what can be derived among ``every`` obligation, and answer the ``cells``."""
+        """Derive what can be derived among ``every`` obligation, and answer the ``obligations``."""
         found: dict[str, ObligationResult] = {}
 
         def add(result: ObligationResult) -> None:
@@ -200,11 +203,11 @@ class ArgumentProver(Prover):
 
         implications = dict(self._derive_lemmas(every, add))
         waiting = []
-        for cell in cells:
-            if cell.part not in BY_STEPS or cell.property_name not in self._implied:
-                waiting.append(cell)
-            elif (why := implications[cell.property_name]).status.holds:
-                add(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=why.lemmas))
+        for obligation in obligations:
+            if obligation.part not in BY_STEPS or obligation.property_name not in self._implied:
+                waiting.append(obligation)
+            elif (why := implications[obligation.property_name]).status.holds:
+                add(ObligationResult(obligation.key, ProofStatus.IMPLIED, lemmas=why.lemmas))
         order = self.conditions.invariant_order_indices
         waiting.sort(key=lambda x: order.get(x.property_name, len(order)))  # lemma by lemma
         for result in self._prove_all(waiting):
@@ -217,62 +220,71 @@ class ArgumentProver(Prover):
                 add(why)
             elif not why.status.holds and name not in failing:
                 self.vain_implications.add(why.name)
-        self._require_no_circle(cells, found)
-        names = [*(x.name for x in implications.values()), *(x.name for x in cells)]
+        self._require_no_circle(obligations, found)
+        names = [*(x.name for x in implications.values()), *(x.name for x in obligations)]
         return {name: found[name] for name in names if name in found}
 
     def _is_lost(self, result: ObligationResult) -> bool:
         """Whether an obligation is open, and a second round is unlikely to change that."""
         is_last = not (self._is_brief and self.settings.thorough and result.handlers)
         is_wrong = any(x.answer is Answer.NOT_INDUCTIVE for x in result.handlers)
-        is_goal = result.name.partition("/")[2] in self.conditions.goals  # it may still be implied
+        is_goal = result.key.claim in self.conditions.goals  # it may still be implied
         return not result.status.holds and (is_last or (is_wrong and not is_goal))
 
     # ------------------------------------------------------------------------ within one state
     def _derive_lemmas(
-        self, cells: Sequence[ProofObligation], add: Callable[[ObligationResult], None]
+        self, obligations: Sequence[ProofObligation], add: Callable[[ObligationResult], None]
     ) -> Iterator[tuple[str, ObligationResult]]:
         """Yield each invariant that may follow from others, with the result of that attempt."""
-        conditions, wanted = self.conditions, {x.property_name for x in cells if x.part in BY_STEPS}
+        conditions, wanted = (
+            self.conditions,
+            {x.property_name for x in obligations if x.part in BY_STEPS},
+        )
         tried = [
             conditions.implied_invariant_obligation(conditions.invariants_by_name[x])
             for x in conditions.invariant_order_indices
             if x in wanted and (self._is_derived(x) or self._list_premises(x))
         ]
         results = {x.name: x for x in self._prove_all(tried)}
-        for cell in sorted(tried, key=lambda x: not self._is_derived(x.property_name)):
-            name, result = cell.property_name, results[cell.name]
-            if not self.is_lemma_use_non_circular(cell, result.lemmas):  # given those before it
-                result = self.trivial_or_cached_result(cell) or self.prove_obligation(cell)
+        for obligation in sorted(tried, key=lambda x: not self._is_derived(x.property_name)):
+            name, result = obligation.property_name, results[obligation.name]
+            if not self.is_lemma_use_non_circular(
+                obligation, result.lemmas
+            ):  # given those before it
+                result = self.trivial_or_cached_result(obligation) or self.prove_obligation(
+                    obligation
+                )
             if result.status.holds or self._is_derived(name):
                 self.record_implied_invariant(name, result.lemmas)
                 add(result)
             yield name, result
 
-    def _derive_lemma(self, cell: ProofObligation) -> ObligationResult:
+    def _derive_lemma(self, obligation: ProofObligation) -> ObligationResult:
         """Derive a lemma, if possible from those before it. The solver may find a shortcut through
         a later one, but that one could then not assume this lemma after a step."""
         premises, order = (
-            self._list_premises(cell.property_name),
+            self._list_premises(obligation.property_name),
             self.conditions.invariant_order_indices,
         )
-        is_vain = (self.record or {}).get(cell.name) == {} and self._has_other_way(cell)
+        is_vain = (self.record or {}).get(obligation.name) == {} and self._has_other_way(obligation)
         if is_vain and self._is_brief:  # if the steps fail, the second round tries it after all
-            handlers = (HandlerAnswer(name_handler(cell, None), Answer.UNDECIDED),)
+            handlers = (HandlerAnswer(name_handler(obligation, None), Answer.UNDECIDED),)
             reason = Answer.UNDECIDED.value
             return ObligationResult(
-                cell.name, ProofStatus.UNKNOWN, reason=reason, handlers=handlers
+                obligation.key, ProofStatus.UNKNOWN, reason=reason, handlers=handlers
             )
-        found = self.prove_obligation(cell, premises)
+        found = self.prove_obligation(obligation, premises)
         if found.record and not found.searched:
             return found
-        earlier = [x for x in premises if order[x] < order[cell.property_name]]
-        cited = self._list_citations(cell.goal, cell.name)
+        earlier = [x for x in premises if order[x] < order[obligation.property_name]]
+        cited = self._list_citations(obligation.goal, obligation.name)
         if not found.status.holds or not cited or set(found.lemmas) <= {*earlier, *cited}:
             return found
         was_brief, self._is_brief = self._is_brief, True
         try:
-            direct = self.prove_obligation(cell, [x for x in premises if x in (*earlier, *cited)])
+            direct = self.prove_obligation(
+                obligation, [x for x in premises if x in (*earlier, *cited)]
+            )
         finally:
             self._is_brief = was_brief
         return direct if direct.status.holds else found
@@ -283,7 +295,7 @@ class ArgumentProver(Prover):
 
     def _is_guess(self, name: str) -> bool:
         """Whether nothing says that an invariant follows from others; its docstring cites them."""
-        is_hinted = f"any state/{name}" in self.conditions.proof.lemmas
+        is_hinted = str(ObligationKey.of_implication(name)) in self.conditions.proof.lemmas
         return not (is_hinted or self._is_derived(name) or name in self.conditions.goals)
 
     def _list_premises(self, name: str) -> list[str]:
@@ -293,7 +305,9 @@ class ArgumentProver(Prover):
         order = conditions.invariant_order_indices
         if name in conditions.justifications and not self._is_derived(name):
             return []
-        names = self._list_citations(conditions.invariants_by_name[name], f"any state/{name}")
+        names = self._list_citations(
+            conditions.invariants_by_name[name], str(ObligationKey.of_implication(name))
+        )
         if self._is_guess(name):  # or those between could not assume it after a step
             names = [x for x in names if order.get(x, 0) < order[name]]
         else:
@@ -301,36 +315,36 @@ class ArgumentProver(Prover):
             names += [x for x in order if self._is_guess(x)]
         return [x for x in order if x in names and not self.is_derived_from_invariant(x, name)]
 
-    def is_lemma_use_non_circular(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
-        if cell.part is ObligationKind.IMPLIED:
-            return set(lemmas).issubset(self._list_premises(cell.property_name))
-        return super().is_lemma_use_non_circular(cell, lemmas)
+    def is_lemma_use_non_circular(self, obligation: ProofObligation, lemmas: Iterable[str]) -> bool:
+        if obligation.part is ObligationKind.IMPLIED:
+            return set(lemmas).issubset(self._list_premises(obligation.property_name))
+        return super().is_lemma_use_non_circular(obligation, lemmas)
 
     def _require_no_circle(
-        self, cells: Sequence[ProofObligation], results: Mapping[str, ObligationResult]
+        self, obligations: Sequence[ProofObligation], results: Mapping[str, ObligationResult]
     ) -> None:
         graph = TopologicalSorter(self._implied)
-        for cell in (x for x in cells if x.part in BY_STEPS and x.name in results):
-            used = results[cell.name].lemmas
-            graph.add(cell.property_name, *(x[:-1] for x in used if x.endswith("'")))
+        for obligation in (x for x in obligations if x.part in BY_STEPS and x.name in results):
+            used = results[obligation.name].lemmas
+            graph.add(obligation.property_name, *(unprimed(x) for x in used if is_primed(x)))
         try:
             graph.prepare()
         except CycleError as error:
             raise InternalError(f"lemmas rest on each other: {', '.join(error.args[1])}") from None
 
     # --------------------------------------------------------------------------- one obligation
-    def _list_citations(self, claim: n.Property | None, obligation: str) -> list[str]:
+    def _list_citations(self, claim: n.Property | None, key: str) -> list[str]:
         """Return the lemmas that a decorator names, and those of an inherited hint or docstring."""
         conditions, name = self.conditions, claim.name if claim else ""
         if name in conditions.citations:
             return [*conditions.citations[name]]
         written = conditions.proof.lemmas
-        hinted = written.get(obligation) or written.get(name, ())
+        hinted = written.get(key) or written.get(name, ())
         if (why := conditions.justifications.get(name)) is not None:
             return [*why.cites, *hinted]
         return (
             [*hinted]
-            if written.get(obligation)
+            if written.get(key)
             else [*hinted, *conditions.lemmas_cited_in_docstring(name)]
         )
 
@@ -342,7 +356,7 @@ class ArgumentProver(Prover):
         cited = {name for x in written.values() for name in x.cites}
         cited.update(*self.conditions.citations.values())
         names = [x for x in written if written[x].is_derived and x not in cited]
-        return [*names, *(f"{x}'" for x in names)]
+        return [*names, *(primed(x) for x in names)]
 
     @cached_property
     def _queries(self) -> QueryCache:
@@ -360,73 +374,73 @@ class ArgumentProver(Prover):
         return FittedWorlds(self.conditions.proof)
 
     def prove_obligation(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> ObligationResult:
         """Answer an obligation for each handler, from ``among`` or all that it may assume."""
-        if among is None and cell.part is ObligationKind.IMPLIED:
-            return self._derive_lemma(cell)
+        if among is None and obligation.part is ObligationKind.IMPLIED:
+            return self._derive_lemma(obligation)
         start_s = time.process_time()
         try:
-            queries = self.encoder_for_options(BY_DEPTH).queries(cell, among)
-            if not queries and cell.part is ObligationKind.CONSECUTION:
-                return self.build_unchanged_result(cell)
-            result = self._answer_queries(cell, queries)
+            queries = self.encoder_for_options(BY_DEPTH).queries(obligation, among)
+            if not queries and obligation.part is ObligationKind.CONSECUTION:
+                return self.build_unchanged_result(obligation)
+            result = self._answer_queries(obligation, queries)
         except Unsupported as error:
-            return ObligationResult(cell.name, ProofStatus.UNSUPPORTED, reason=str(error))
+            return ObligationResult(obligation.key, ProofStatus.UNSUPPORTED, reason=str(error))
         return replace(result, seconds=time.process_time() - start_s)
 
-    def _case_of(self, cell: ProofObligation, query: Query) -> SymbolicActionResult | None:
-        if cell.action is None or cell.part is ObligationKind.DEFINED:
+    def _case_of(self, obligation: ProofObligation, query: Query) -> SymbolicActionResult | None:
+        if obligation.action is None or obligation.part is ObligationKind.DEFINED:
             return None
-        return self.encoder_for_options(BY_DEPTH).action_cases(cell.action)[query.case]
+        return self.encoder_for_options(BY_DEPTH).action_cases(obligation.action)[query.case]
 
-    def _answer_queries(self, cell: ProofObligation, queries: Sequence[Query]) -> ObligationResult:
+    def _answer_queries(
+        self, obligation: ProofObligation, queries: Sequence[Query]
+    ) -> ObligationResult:
         encoder, settings = self.encoder_for_options(BY_DEPTH), self.settings
-        is_guess = self._gives_up_early(cell)
-        is_definedness = cell.part is ObligationKind.DEFINED
-        premises = self.conditions.list_premises(
-            "defined" if is_definedness else cell.property_name
-        )
-        cited = [*premises, *self._list_citations(cell.goal, cell.name)]
-        cited += [f"{x}'" for x in cited]
+        is_guess = self._gives_up_early(obligation)
+        own, is_definedness = obligation.property_name, obligation.part is ObligationKind.DEFINED
+        premises = self.conditions.list_premises("defined" if is_definedness else own)
+        cited = [*premises, *self._list_citations(obligation.goal, obligation.name)]
+        cited += [primed(x) for x in cited]
         answers: dict[str, HandlerAnswer] = {}
         used, work, problems = set[str](), 0, list[Problem]()
         begun: dict[tuple[object, ...], ProofSearch] = {}
         seeds = [*range(1, settings.seeds + 1)]
         record, searched = dict[str, Parts](), 0
         for query in queries:
-            case = self._case_of(cell, query)
-            handler = name_handler(cell, case)
+            case = self._case_of(obligation, query)
+            handler = name_handler(obligation, case)
             known = answers.setdefault(handler, HandlerAnswer(handler, Answer.HOLDS))
             if known.answer is not Answer.HOLDS:  # in another case of the same handler
                 continue
-            encode_after, primed = (
-                encoder.encode_post_state_invariant,
-                self.post_state_hypotheses(cell),
-            )
-            later = {x: partial(encode_after, x[:-1], case) for x in primed} if case else {}
+            encode_after = encoder.encode_post_state_invariant
+            after = self.post_state_hypotheses(obligation)
+            later = {x: partial(encode_after, unprimed(x), case) for x in after} if case else {}
             before = {x: partial(encoder.encode_pre_state_invariant, x) for x in query.hypotheses}
-            name = encoder.name_in_record(cell, query)
+            name = encoder.name_in_record(obligation, query)
             parts = (self.record or {}).get(name, {})
             # To replay instances takes no longer than to print and hash the query.
             is_ground = bool(parts) and all(x.steps is not None for x in parts.values())
             lemmas, is_known = self._queries.look_up(query, before | later, skip=is_ground)
             if not is_known:
-                related = self._related.setdefault((cell.action_label, query.case), set())
-                is_true = partial(is_true_counterexample, encoder, cell, case, query.hypotheses)
+                related = self._related.setdefault((obligation.action_label, query.case), set())
+                is_true = partial(
+                    is_true_counterexample, encoder, obligation, case, query.hypotheses
+                )
                 start = partial(
                     ProofSearch, self.encoder_for_options, query, settings,
-                    own=cell.property_name, cited=[*cited, *lemmas], later=later,
+                    own=own, cited=[*cited, *lemmas], later=later,
                     hints=[*used, *self._uncited_steps], premises=premises,
-                    division=None if is_definedness else encoder.hints_of(cell.property_name, case),
+                    division=None if is_definedness else encoder.hints_of(own, case),
                     judge=Judge(self._fitted, is_true), related=related,
-                    induction=encoder.induction_of(cell), model=self._model,
+                    induction=encoder.induction_of(obligation), model=self._model,
                     record=parts, shared=self._shared,
                 )  # fmt: skip
-                key = (cell.name, query.case, *before, *later)
+                key = (obligation.name, query.case, *before, *later)
                 search = begun[key] = self._begun.get(key) or start()
                 is_brief = self._is_brief or not settings.thorough
-                may_persist = self._is_worth_persisting(cell)
+                may_persist = self._is_worth_persisting(obligation)
                 failure = search.run(is_brief=is_brief, is_guess=is_guess, may_persist=may_persist)
                 work += search.work
                 if failure and may_persist and not (is_brief or is_guess):
@@ -434,11 +448,17 @@ class ArgumentProver(Prover):
                         search, failure, work = other, None, work + other.work
                 if failure is not None:
                     if search.is_late and failure.world is None:
-                        return ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
-                    self._may_persist &= is_brief or self._has_other_way(cell)
+                        return ObligationResult(
+                            obligation.key, ProofStatus.UNKNOWN, reason=TIME_LIMIT
+                        )
+                    self._may_persist &= is_brief or self._has_other_way(obligation)
                     world = failure.world
-                    gap = find_gap(encoder, cell, case, failure.subgoal, world) if world else None
-                    answers[handler] = explain_failure(encoder, cell, case, failure, gap)
+                    gap = (
+                        find_gap(encoder, obligation, case, failure.subgoal, world)
+                        if world
+                        else None
+                    )
+                    answers[handler] = explain_failure(encoder, obligation, case, failure, gap)
                     continue
                 lemmas = search.used
                 if search.is_hard:
@@ -456,35 +476,41 @@ class ArgumentProver(Prover):
             reason = NOT_INDUCTIVE if Answer.NOT_INDUCTIVE in kinds else Answer.UNDECIDED.value
             handlers = (*answers.values(),)
             result = ObligationResult(
-                cell.name, ProofStatus.UNKNOWN, work=work, reason=reason, handlers=handlers
+                obligation.key, ProofStatus.UNKNOWN, work=work, reason=reason, handlers=handlers
             )
         else:
             stable = (len(seeds), settings.seeds) if settings.seeds else None
-            result = replace(self._build_result(cell, used, work, problems), stable=stable)
+            result = replace(self._build_result(obligation, used, work, problems), stable=stable)
         return replace(result, record=(*record.items(),), searched=searched)
 
-    def _gives_up_early(self, cell: ProofObligation) -> bool:
+    def _gives_up_early(self, obligation: ProofObligation) -> bool:
         """Whether nobody needs to know why this obligation fails."""
-        return cell.part is ObligationKind.IMPLIED and self._is_guess(cell.property_name)
+        return obligation.part is ObligationKind.IMPLIED and self._is_guess(
+            obligation.property_name
+        )
 
-    def _has_other_way(self, cell: ProofObligation) -> bool:
+    def _has_other_way(self, obligation: ProofObligation) -> bool:
         """Whether this is the attempt to derive an invariant that steps may preserve instead."""
-        return cell.part is ObligationKind.IMPLIED and not self._is_derived(cell.property_name)
+        return obligation.part is ObligationKind.IMPLIED and not self._is_derived(
+            obligation.property_name
+        )
 
-    def _is_worth_persisting(self, cell: ProofObligation) -> bool:
+    def _is_worth_persisting(self, obligation: ProofObligation) -> bool:
         """The earlier round has a result for such an attempt only if the steps have failed."""
-        return self._may_persist and (not self._has_other_way(cell) or cell.name in self._held)
+        return self._may_persist and (
+            not self._has_other_way(obligation) or obligation.name in self._held
+        )
 
     def _build_result(
-        self, cell: ProofObligation, used: set[str], work: int, problems: Sequence[Problem]
+        self, obligation: ProofObligation, used: set[str], work: int, problems: Sequence[Problem]
     ) -> ObligationResult:
         """Build the result of a proved obligation. Run cvc5 and the export, where requested."""
         encoder, lemmas, confirmed = self.encoder_for_options(BY_DEPTH), (*sorted(used),), None
         if self.settings.solver != "z3":
-            confirmed = all(self.cvc5_finds_unsat(cell, x, encoder) for x in problems)
-        self.write_smtlib_files(cell, lemmas, map(encoder.signature.to_smtlib, problems))
+            confirmed = all(self.cvc5_finds_unsat(obligation, x, encoder) for x in problems)
+        self.write_smtlib_files(obligation, lemmas, map(encoder.signature.to_smtlib, problems))
         known = CachedProof(
-            digest=hash_obligation_inputs(self.conditions, cell, lemmas, (BY_DEPTH, False)),
+            digest=hash_obligation_inputs(self.conditions, obligation, lemmas, (BY_DEPTH, False)),
             lemmas=lemmas,
             style=BY_DEPTH,
             split=False,
@@ -494,5 +520,11 @@ class ArgumentProver(Prover):
             confirmed=(cvc5_version() or "") if confirmed else "",
         )
         return ObligationResult(
-            cell.name, ProofStatus.PROVED, STRATEGY, lemmas, work, confirmed=confirmed, known=known
+            obligation.key,
+            ProofStatus.PROVED,
+            STRATEGY,
+            lemmas,
+            work,
+            confirmed=confirmed,
+            known=known,
         )

@@ -30,6 +30,7 @@ from ...backends.fol.smtlib import sorts_in
 from ...backends.fol.solver import SharedContext, SolverAnswer, solve_to_depth
 from ...backends.fol.terms import Term
 from ..obligations.induction_rule import InductionStep
+from ..obligations.names import primed, unprimed
 from ..records.format import Part
 from ..records.instances import Scope
 from ..solving.handler_answers import Obstacle
@@ -155,7 +156,7 @@ class ProofSearch:
         self._hints = {*self._cited, *hints}
         self._signature = encoders(BY_DEPTH).signature
         self._failed: dict[tuple[object, ...], tuple[int, int]] = {}
-        available = {x.removesuffix("'") for x in (*query.hypotheses, *later)} - {own}
+        available = {unprimed(x) for x in (*query.hypotheses, *later)} - {own}
         self._premises, self._division = [x for x in premises if x in available], division
         self._related, self._record, self._shared = related, record, shared
         self._worlds = WorldSearch(encoders(MODELS), query, self._resources_in_time, judge)
@@ -273,7 +274,7 @@ class ProofSearch:
     def _try_premises(self, subgoal: Subgoal, premises: Sequence[str], effort: int) -> bool:
         """Try exactly these lemmas: before the step, and then also after it."""
         before = {self._own, *premises}
-        both = before | ({f"{x}'" for x in premises} & self._later.keys())
+        both = before | ({primed(x) for x in premises} & self._later.keys())
         return bool(premises) and (
             self.try_instances(subgoal, before, effort if both == before else effort // 2)
             or (both != before and self.try_instances(subgoal, both, effort))

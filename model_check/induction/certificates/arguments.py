@@ -19,6 +19,7 @@ from ..argument.instantiation import any_element
 from ..argument.opaque_helpers import MEANINGS
 from ..argument.orders import is_order
 from ..argument.search import ALL_TERMS, MODELS, THOUSAND, WITNESSES, ProofSearch, ProvedSubgoal
+from ..obligations.names import is_primed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from ..records.format import Parts
 from ..solving.prover import RESOURCES, ProverSettings
@@ -41,17 +42,17 @@ BY_MODELS = 20_000
 
 def refute_by_subgoals(
     instantiators: Instantiators,
-    cell: ProofObligation,
+    obligation: ProofObligation,
     query: Query,
     premises: Premises,
     resources: int,
     record: Parts,
 ) -> list[Step] | None:
     """Refute the premises that stand for one query of an obligation."""
-    main, own = instantiators(BY_DEPTH), cell.property_name
-    after = {x: f for x, f in query.hypotheses.items() if x.endswith("'")}
-    lowering, is_definedness = main.translate.lowering, cell.part is ObligationKind.DEFINED
-    cases = [] if is_definedness else main.translate.action_cases(cell)
+    main, own = instantiators(BY_DEPTH), obligation.property_name
+    after = {x: f for x, f in query.hypotheses.items() if is_primed(x)}
+    lowering, is_definedness = main.translate.lowering, obligation.part is ObligationKind.DEFINED
+    cases = [] if is_definedness else main.translate.action_cases(obligation)
     case = cases[query.case] if cases else None
     start = partial(
         ProofSearch,
@@ -63,7 +64,7 @@ def refute_by_subgoals(
         premises=lowering.conditions.list_premises("defined" if is_definedness else own),
         division=None if is_definedness else lowering.hints_of(own, case),
         later={x: partial(after.__getitem__, x) for x in after},
-        induction=lowering.induction_of(cell),
+        induction=lowering.induction_of(obligation),
         record=record,
     )
     searches = (start(seed=x) for x in range(SEEDS))

@@ -15,6 +15,7 @@ from typing import Any
 from ....spec.lang.classes import dataclass
 from ...backends.fol.signature import EncodingOptions
 from ...support.worker_pool import run_in_parallel
+from ..obligations.names import is_primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..proof_scope import ProofScope, needs_stuttering_invariance
 from ..records.format import Parts
@@ -69,8 +70,8 @@ def produce_certificate(
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.safety_goals if needs_stuttering_invariance(conditions, scope) else ()
-    unneeded = {x.partition("/")[2] for x, r in results.items() if r.status is ProofStatus.IMPLIED}
-    unneeded -= {x[:-1] for r in results.values() for x in r.lemmas if x.endswith("'")}
+    unneeded = {r.key.claim for r in results.values() if r.status is ProofStatus.IMPLIED}
+    unneeded -= {unprimed(x) for r in results.values() for x in r.lemmas if is_primed(x)}
     statement = CertificateTransitionSystem(
         name, str(scope), conditions, style, stuttering, unneeded
     )
@@ -81,27 +82,27 @@ def produce_certificate(
     wanted: list[tuple[Obligation, str]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []
     covered = 0
-    for obligation, cases in statement.as_system().obligations():
-        if obligation[0] == "arithmetic":
-            wanted.append((obligation, "arithmetic"))
-            tasks.append(partial(producer.refute_arithmetic, obligation[2], *cases))
+    for stated, cases in statement.as_system().obligations():
+        if stated[0] == "arithmetic":
+            wanted.append((stated, "arithmetic"))
+            tasks.append(partial(producer.refute_arithmetic, stated[2], *cases))
             continue
-        cell = statement.cells[obligation]
-        result = None if obligation[0] == "stuttering" else results.get(cell.name)
+        obligation = statement.cells[stated]
+        result = None if stated[0] == "stuttering" else results.get(obligation.name)
         if result is not None and result.status is ProofStatus.IMPLIED:
             covered += 1
-        elif result is not None or cell.part is not ObligationKind.IMPLIED:
-            wanted.append((obligation, cell.name))
-            tasks.append(partial(producer.refute_obligation, cell, result, cases))
+        elif result is not None or obligation.part is not ObligationKind.IMPLIED:
+            wanted.append((stated, obligation.name))
+            tasks.append(partial(producer.refute_obligation, obligation, result, cases))
     entries: list[dict[str, Any]] = []
     missing = []
     jobs = settings.jobs if len(tasks) > MAX_SEQUENTIAL_OBLIGATIONS else 1
     for i, refutations in enumerate(run_in_parallel(tasks, jobs)):
-        obligation, title = wanted[i]
+        stated, title = wanted[i]
         if refutations is None:
-            missing.append(obligation_title(obligation))
+            missing.append(obligation_title(stated))
         else:
-            entries.append({"obligation": obligation, "refutations": refutations})
+            entries.append({"obligation": stated, "refutations": refutations})
         if report is not None:
             report(i + 1, len(tasks), f"certificate of {title}")
     statement.data["unlinked"] = [] if missing else add_links(statement, entries, jobs, report)
@@ -132,7 +133,10 @@ class _RefutationProducer:
         self._instantiators: dict[tuple[EncodingOptions, bool], QuantifierInstantiator] = {}
 
     def refute_obligation(
-        self, cell: ProofObligation, result: ObligationResult | None, cases: Sequence[Premises]
+        self,
+        obligation: ProofObligation,
+        result: ObligationResult | None,
+        cases: Sequence[Premises],
     ) -> list[Refutation] | None:
         """A refutation for each case of an obligation, or None."""
         choices = (
@@ -143,7 +147,7 @@ class _RefutationProducer:
         made = []
         for case, premises in enumerate(cases):
             attempts = (
-                self.refute_case(cell, case, premises, lemmas, result) for lemmas in choices
+                self.refute_case(obligation, case, premises, lemmas, result) for lemmas in choices
             )
             steps = next((x for x in attempts if x is not None), None)
             if steps is None:
@@ -165,21 +169,21 @@ class _RefutationProducer:
 
     def refute_case(
         self,
-        cell: ProofObligation,
+        obligation: ProofObligation,
         case: int,
         allowed: Premises,
         lemmas: Sequence[str],
         result: ObligationResult | None,
     ) -> list[Step] | None:
-        if case and (rule := self.statement.lowering.induction_of(cell)) is not None:
+        if case and (rule := self.statement.lowering.induction_of(obligation)) is not None:
             if "claim" not in allowed:
                 return refute_disorder(self.terms, allowed)
             at = self.statement.vocabulary.declare_function(rule.at)
             return refute_coverage(self.terms, allowed, at)
-        own = [cell.property_name] if cell.part is ObligationKind.CONSECUTION else []
+        own = [obligation.property_name] if obligation.part is ObligationKind.CONSECUTION else []
         names = [GOAL]
         names += [
-            f"after {x[:-1]}" if x.endswith("'") else f"invariant {x}" for x in (*own, *lemmas)
+            f"after {unprimed(x)}" if is_primed(x) else f"invariant {x}" for x in (*own, *lemmas)
         ]
         names += ["guard", *(x for x in allowed if x.startswith(("axiom ", "induction ")))]
         premises = {x: allowed[x] for x in names if x in allowed}
@@ -188,20 +192,25 @@ class _RefutationProducer:
 
         def query(translate: FormulaTranslator) -> Query | None:
             return next(
-                (q for q in translate.obligation_queries(cell, lemmas) if q.case == case), None
+                (q for q in translate.obligation_queries(obligation, lemmas) if q.case == case),
+                None,
             )
 
         if self.style.by_depth:
             if (whole := query(self.statement.translate)) is not None:
                 each = partial(self.quantifier_instantiator_for, by_tags=False)
-                parts = self.record.get(self.statement.lowering.name_in_record(cell, whole), {})
-                attempt = partial(refute_by_subgoals, each, cell, whole, premises, self.resources)
+                parts = self.record.get(
+                    self.statement.lowering.name_in_record(obligation, whole), {}
+                )
+                attempt = partial(
+                    refute_by_subgoals, each, obligation, whole, premises, self.resources
+                )
                 steps = attempt(parts) if parts else None
                 return attempt({}) if steps is None else steps
         elif self.style.by_positions:
             if (whole := query(self.statement.translate)) is not None:
-                return self.refute_each_conjunct(whole, premises, cell.property_name)
-        elif cell.part is ObligationKind.DEFINED and self.style.by_reads:
+                return self.refute_each_conjunct(whole, premises, obligation.property_name)
+        elif obligation.part is ObligationKind.DEFINED and self.style.by_reads:
             if (whole := query(self.statement.translate)) is not None:
                 return self.refute_in_parts(whole, premises, result)
         return self.refute_query(query, premises, result)

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ...ir import walk
+from ..obligations.names import unprimed
 from ..obligations.proof_obligations import ObligationKind, VerificationConditions
 from ..solving.prover import ObligationResult
 from .finiteness import maximum_lemmas
@@ -114,7 +115,7 @@ def proved_hypotheses(
 ) -> dict[str, frozenset[Claim]]:
     """Return the invariants that each proved obligation rests on, which spares the search it."""
     made: dict[str, frozenset[Claim]] = {
-        name: frozenset(x.removesuffix("'") for x in r.lemmas)
+        name: frozenset(unprimed(x) for x in r.lemmas)
         for name, r in results.items()
         if r.status.holds
     }

@@ -29,6 +29,7 @@ from ....spec.lang.values import Sort
 from ...answers.saved_proofs import MARK
 from ...discovery.copied_bases import format_rebound_import, import_for_copy
 from ..bounded.finite_instance import adapt_model_to_proof
+from ..obligations.names import ObligationKey, unprimed
 from .compile_subclasses import load_source_as_module, protocol_types_by_name
 from .lemma_source import LemmaSource, format_helper_method
 from .starting_proof import StartingProof
@@ -109,14 +110,14 @@ class ProofSource:
             text, {**self.start.scope, **LANGUAGE_NAMES, **self._classes_in_scope}
         )
         hints = {
-            cell: tuple(x for x in used if x.removesuffix("'") not in self.dropped)
-            for cell, used in start.lemmas.items()
-            if cell.rpartition("/")[2] not in self.dropped
+            key: tuple(x for x in used if unprimed(x) not in self.dropped)
+            for key, used in start.lemmas.items()
+            if ObligationKey.parse(key).claim not in self.dropped
         }
         for name, used in (self.support or {}).items():
             is_new = any(x.name in (name, *used) for x in self.lemmas)
             if others := tuple(x for x in used if x != name and is_new):
-                hints = {k: v for k, v in hints.items() if k.rpartition("/")[2] != name}
+                hints = {k: v for k, v in hints.items() if ObligationKey.parse(k).claim != name}
                 hints[name] = others
         made = replace(
             start,

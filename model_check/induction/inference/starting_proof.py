@@ -20,6 +20,7 @@ from ....spec.lang.values import SubsetOf
 from ...discovery.companions import companions_of
 from ...discovery.copied_bases import is_rebound
 from ..bounded.finite_instance import adapt_model_to_proof
+from ..obligations.names import unprimed
 from ..obligations.proof_obligations import VerificationConditions, generate_obligations
 from ..proof_reuse import combine_proof_with_variant, find_existing_proof, inherit_solver_hints
 from .compile_subclasses import load_source_as_module, protocol_types_by_name
@@ -153,7 +154,7 @@ def hints_with_own_invariants(
             cited = written.get(claim, conditions.lemmas_cited_in_docstring(claim))
             used = (*written.get(cell.name, cited), *own)
             if claim not in dropped:
-                made[cell.name] = tuple(x for x in used if x.removesuffix("'") not in dropped)
+                made[cell.name] = tuple(x for x in used if unprimed(x) not in dropped)
     return made
 
 

@@ -140,7 +140,7 @@ class MutantClassifier:
             if dead is not None:
                 return dead
             stand = self.induction.check_mutant(mutant)
-            if stand.cell is None:
+            if stand.obligation is None:
                 return self.classify_by_induction(mutant, stand, seen)
         deeper = self.search_larger_instances(mutant)
         if deeper is not None:
@@ -234,19 +234,17 @@ class MutantClassifier:
             return MutantResult(
                 MutantOutcome.PROVED, f"a step of the proof only: it follows from {said}"
             )
-        if stand.cell is None:
+        if (name := stand.obligation) is None:
             return MutantResult(MutantOutcome.PROVED, self.explain_survival(mutant))
         if stand.instance is not None:
-            reason = f"{stand.cell} fails in `{stand.instance}`{_describe_search_extent(seen)}"
-            return MutantResult(MutantOutcome.CTI, reason, cell=stand.cell)
-        reason = f"{stand.cell} holds in the instance, and is not proved for every size"
+            reason = f"{name} fails in `{stand.instance}`{_describe_search_extent(seen)}"
+            return MutantResult(MutantOutcome.CTI, reason, cell=name)
+        reason = f"{name} holds in the instance, and is not proved for every size"
         if not stand.looked:
-            reason = (
-                f"no instance without this assumption; {stand.cell} is not proved for every size"
-            )
+            reason = f"no instance without this assumption; {name} is not proved for every size"
         if stand.too_much:
-            reason = f"{stand.cell} exceeded the resource limit in the instance and for every size"
-        return MutantResult(MutantOutcome.UNDECIDED, reason, cell=stand.cell)
+            reason = f"{name} exceeded the resource limit in the instance and for every size"
+        return MutantResult(MutantOutcome.UNDECIDED, reason, cell=name)
 
     def explain_survival(self, mutant: Mutant) -> str:
         """Explain what it means that a mutant is still proved."""

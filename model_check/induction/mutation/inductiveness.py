@@ -22,6 +22,7 @@ from ..bounded.finite_instance import (
     fastest_installed_sat_solver,
     try_encode_instance,
 )
+from ..obligations.names import is_primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.cache import CachedProofs
 from ..solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings, TooManyOpenError
@@ -39,13 +40,13 @@ MAX_ACTIONS_PER_SOLVER = 40
 class InductionResult:
     """Whether a mutant's invariant is inductive.
 
-    ``cell`` names the obligation that fails on ``instance``, or is unproved if ``instance`` is
-    None. If ``cell`` is None, the mutant is proved. ``too_much`` is true if the solver gave up on
+    ``obligation`` names the one that fails on ``instance``, or is unproved if ``instance`` is
+    None. Without one, the mutant is proved. ``too_much`` is true if the solver gave up on
     an instance, and ``looked`` if an instance was checked. ``follows`` names the invariants that
     imply the dropped one, for every size.
     """
 
-    cell: str | None = None
+    obligation: str | None = None
     instance: str | None = None
     too_much: bool = False
     looked: bool = True
@@ -56,13 +57,13 @@ class _KnownHintsOnlyProver(Prover):
     """A prover that tries only cached lemma sets and those that the source names."""
 
     def strategies(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> Iterator[ProofStrategy]:
         main = default_encoding(self.conditions)
         most = min(self.settings.resources, 5 * FIRST_TRY_RESOURCES)
-        for h in self.lemma_hints_from_cache(cell, among):
+        for h in self.lemma_hints_from_cache(obligation, among):
             yield ProofStrategy(h.name, h.lemmas, h.style or main, most, h.split)
-        for h in self.lemma_hints_from_source(cell, among)[:2]:
+        for h in self.lemma_hints_from_source(obligation, among)[:2]:
             yield ProofStrategy(h.name, h.lemmas, main, FIRST_TRY_RESOURCES)
 
 
@@ -152,12 +153,12 @@ class InductivenessChecker:
             if finite is None:
                 continue
             looked = True
-            for cell in suspects:
-                match finite.check_obligation(cell):
+            for obligation in suspects:
+                match finite.check_obligation(obligation):
                     case ObligationStatus.FAILS:
-                        return InductionResult(cell.name, finite.model.name)
+                        return InductionResult(obligation.name, finite.model.name)
                     case ObligationStatus.UNKNOWN:
-                        unknown = unknown or cell.name
+                        unknown = unknown or obligation.name
                     case ObligationStatus.HOLDS:
                         pass
         left = self.first_unproved_obligation(mutant, memory)
@@ -209,40 +210,40 @@ class InductivenessChecker:
         prover = _KnownHintsOnlyProver(mutant.conditions, self.settings, memory)
         self._reuse_proved_implications(prover, mutant)
         found = []
-        for cell in self.obligations_depending_on_mutation(mutant):
-            result = prover.trivial_or_cached_result(cell)
+        for obligation in self.obligations_depending_on_mutation(mutant):
+            result = prover.trivial_or_cached_result(obligation)
             if result is None:
-                result = prover.prove_obligation(cell)
+                result = prover.prove_obligation(obligation)
             if not result.status.holds:
-                found.append(cell)
+                found.append(obligation)
             elif result.known is not None:
-                memory[cell.name] = [result.known, *memory.get(cell.name, [])]
+                memory[obligation.name] = [result.known, *memory.get(obligation.name, [])]
         return found
 
     def obligations_depending_on_mutation(self, mutant: Mutant) -> Sequence[ProofObligation]:
         """Return the obligations that can differ from the original proof's: all of a mutated
         action, and those that have a mutated property as their goal or as a lemma."""
-        cells = mutant.affected_obligations
+        obligations = mutant.affected_obligations
         if not mutant.claims or not self.results:
-            return cells
+            return obligations
         lost = mutant.claims | {
             c for c, lemmas in self.implied_invariants.items() if mutant.claims & set(lemmas)
         }
 
-        def is_affected(cell: ProofObligation) -> bool:
-            result = self.results.get(cell.name)
+        def is_affected(obligation: ProofObligation) -> bool:
+            result = self.results.get(obligation.name)
             if (
                 result is None
-                or cell.action_name in mutant.actions
-                or cell.property_name in mutant.claims
+                or obligation.action_name in mutant.actions
+                or obligation.property_name in mutant.claims
             ):
                 return True
             if result.status is ProofStatus.IMPLIED:
-                return cell.property_name in lost
-            primes = {x.removesuffix("'") for x in result.lemmas if x.endswith("'")}
+                return obligation.property_name in lost
+            primes = {unprimed(x) for x in result.lemmas if is_primed(x)}
             return bool(mutant.claims & set(result.lemmas) or primes & lost)
 
-        return [c for c in cells if is_affected(c)]
+        return [c for c in obligations if is_affected(c)]
 
     @property
     def implied_invariants(self) -> dict[str, tuple[str, ...]]:

@@ -1,7 +1,7 @@
 """The proof obligations (verification conditions) of an inductive invariant.
 
-There is one obligation for each action and each property: one cell of the proof's matrix. With
-``Inv`` for the conjunction of all invariants:
+There is one obligation for each action and each property. With ``Inv`` for the conjunction of all
+invariants:
 
 ============  ================================================================================
 initiation    every initial state satisfies the invariant I
@@ -58,6 +58,7 @@ from .induction_rule import read_lemma_with_key
 from .lemma_hints import read_lemma_with_hints
 from .lemma_order import check_citations, check_citations_of_class, order_by_citations
 from .loop_invariants import attach_empty_invariants, attach_loop_invariants
+from .names import IN_ANY_STATE, ObligationKey, unprimed
 from .ranking_ir import RankingArgument, RankingRulePremise
 
 __all__ = [
@@ -75,7 +76,7 @@ __all__ = [
 
 BACKQUOTED_NAME = re.compile(r"`(\w+)`")
 
-ANY_STATE = n.Action("any state", (), ())
+ANY_STATE = n.Action(IN_ANY_STATE, (), ())
 """A step that is always enabled and changes nothing: what holds of it holds in every state."""
 
 
@@ -91,7 +92,7 @@ class ObligationKind(Enum):
 
 @dataclass(frozen=True, slots=True)
 class ProofObligation:
-    """One proof obligation: a cell in the matrix of actions and properties.
+    """One proof obligation: what an action must do for a property.
 
     ``action`` is None if the obligation only evaluates a property, and ``goal`` is None if it only
     evaluates an action.
@@ -112,7 +113,7 @@ class ProofObligation:
     def action_label(self) -> str:
         """The label of the action in the matrix and in the obligation's name."""
         if self.action is None:
-            return "any state"
+            return IN_ANY_STATE
         return f"{'action ' * self.namesake}{self.action_name}"
 
     @property
@@ -130,11 +131,15 @@ class ProofObligation:
         return "" if self.goal is None else self.goal.name
 
     @property
+    def key(self) -> ObligationKey:
+        if self.part is ObligationKind.DEFINED and self.action is None:
+            return ObligationKey(f"{'claim ' * self.namesake}{self.property_name}", self.defined)
+        return ObligationKey(self.action_label, self.property_label)
+
+    @property
     def name(self) -> str:
         """The unique name, such as ``accept/agreement`` or ``accept/defined``."""
-        if self.part is ObligationKind.DEFINED and self.action is None:
-            return f"{'claim ' * self.namesake}{self.property_name}/{self.defined}"
-        return f"{self.action_label}/{self.property_label}"
+        return str(self.key)
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,14 +255,14 @@ class VerificationConditions:
             ProofObligation(ObligationKind.DEFINED, self.spec.init, None, self.definedness_label)
         )
         for action in self.spec.actions:
-            cell = partial(
+            make = partial(
                 ProofObligation,
                 defined=self.definedness_label,
                 namesake=action.name == self.spec.init.name,
             )
-            made += [cell(ObligationKind.CONSECUTION, action, p) for p in self.invariants]
-            made += [cell(ObligationKind.STEP, action, p) for p in self.step_invariants_for(action)]
-            made.append(cell(ObligationKind.DEFINED, action, None))
+            made += [make(ObligationKind.CONSECUTION, action, p) for p in self.invariants]
+            made += [make(ObligationKind.STEP, action, p) for p in self.step_invariants_for(action)]
+            made.append(make(ObligationKind.DEFINED, action, None))
         made += [
             ProofObligation(ObligationKind.STEP, ANY_STATE, p)
             for p in self.step_invariants_for(ANY_STATE)
@@ -270,22 +275,24 @@ class VerificationConditions:
             for p in self.invariants
         ]
         _check_unique_names([*made, *map(self.implied_invariant_obligation, self.invariants)])
-        return tuple(cell for cell in made if cell.property_name not in self.inherited)
+        return tuple(
+            obligation for obligation in made if obligation.property_name not in self.inherited
+        )
 
-    def is_initiation(self, cell: ProofObligation) -> bool:
+    def is_initiation(self, obligation: ProofObligation) -> bool:
         """Return whether an obligation is about the initial states, where no invariant is
         assumed."""
         return (
-            cell.part in (ObligationKind.INITIATION, ObligationKind.DEFINED)
-            and cell.action_label == self.spec.init.name
+            obligation.part in (ObligationKind.INITIATION, ObligationKind.DEFINED)
+            and obligation.action_label == self.spec.init.name
         )
 
-    def may_assume_invariants(self, cell: ProofObligation) -> bool:
+    def may_assume_invariants(self, obligation: ProofObligation) -> bool:
         """Return whether an obligation may assume the invariants. That initial states refine may
         not rest on inherited ones, which hold only because of it."""
-        premise = self.premises.get(cell.property_name)
-        is_basis = isinstance(premise, RefinementPremise) and cell.action is ANY_STATE
-        return not (self.is_initiation(cell) or (is_basis and self.inherited))
+        premise = self.premises.get(obligation.property_name)
+        is_basis = isinstance(premise, RefinementPremise) and obligation.action is ANY_STATE
+        return not (self.is_initiation(obligation) or (is_basis and self.inherited))
 
     @cached_property
     def definedness_label(self) -> str:
@@ -478,20 +485,20 @@ def _check_assumed_majorities(proof: Proof) -> None:
             )
 
 
-def _check_unique_names(cells: Sequence[ProofObligation]) -> None:
+def _check_unique_names(obligations: Sequence[ProofObligation]) -> None:
     """Refuse ambiguous obligation names.
 
     Methods added with ``setattr`` can have names that are not identifiers. In an obligation's name
     a slash separates the action from the property, and a prime denotes the post-state.
     """
     seen: set[str] = set()
-    for cell in cells:
-        if cell.name in seen or cell.name.count("/") != 1 or "'" in cell.name:
+    for obligation in obligations:
+        if obligation.name in seen or obligation.name.count("/") != 1 or "'" in obligation.name:
             raise Unsupported(
-                f"the name of the proof obligation `{cell.name}` is ambiguous; "
+                f"the name of the proof obligation `{obligation.name}` is ambiguous; "
                 "give its action and its property names that are Python identifiers"
             )
-        seen.add(cell.name)
+        seen.add(obligation.name)
 
 
 def _fresh_definedness_label(spec: n.Spec) -> str:
@@ -556,22 +563,21 @@ def _check_lemma_hints(
     """Check that ``Proof(lemmas=...)`` names only existing obligations, invariants and
     candidates."""
     known = {p.name for p in invariants}
-    actions = {"any state", extended.init.name, *(a.name for a in extended.actions)}
+    actions = {IN_ANY_STATE, extended.init.name, *(a.name for a in extended.actions)}
     claims = known | {p.name for p in steps} | {"defined", _fresh_definedness_label(extended)}
     claims |= {x for name in proof.refinements for x in refinement_premise_names(name)}
     for name in proof.last:
         if name not in known:
             raise Diagnostic.PROOF_LEMMA.error(proof.at("last"), name=name, protocol=extended.name)
-    for cell, names in proof.lemmas.items():
-        action, _, claim = cell.removeprefix("claim ").removeprefix("action ").rpartition("/")
+    for key, names in proof.lemmas.items():
+        action, claim = ObligationKey.parse(key.removeprefix("claim ").removeprefix("action "))
         fits = claim in claims and (not action or action in actions or action in claims)
-        fits = fits or may_name_ranking_premise(
-            proof, cell
-        )  # `add_ranking_obligations` checks these names
-        wrong = [cell] if not fits else [x for x in names if x.removesuffix("'") not in known]
+        # `add_ranking_obligations` checks the names of premises.
+        fits = fits or may_name_ranking_premise(proof, key)
+        wrong = [key] if not fits else [x for x in names if unprimed(x) not in known]
         if wrong:
             raise Diagnostic.PROOF_LEMMA.error(
-                proof.at("lemmas", cell), name=wrong[0], protocol=extended.name
+                proof.at("lemmas", key), name=wrong[0], protocol=extended.name
             )
 
 
@@ -583,7 +589,7 @@ def refinement_premise_names(mapping: str) -> tuple[str, str]:
 def may_name_ranking_premise(proof: Proof, key: str) -> bool:
     """Return whether a key of ``Proof.lemmas`` may name a premise of one of the rankings."""
     prefixes = tuple(f"{getattr(r.of, '__name__', '')}_" for r in proof.rankings)
-    return key.rpartition("/")[2].startswith(prefixes)
+    return ObligationKey.parse(key).claim.startswith(prefixes)
 
 
 def model_without_sort_sizes(proof: Proof, protocol: type[Protocol]) -> Model:

@@ -69,6 +69,7 @@ from .enabledness import (
     prime_expression,
     quantify_over_sorts,
 )
+from .names import ObligationKey
 from .proof_obligations import ANY_STATE, VerificationConditions, may_name_ranking_premise
 from .ranking_arguments import read_rankings
 from .ranking_ir import (
@@ -92,7 +93,7 @@ def add_ranking_obligations(conditions: VerificationConditions) -> VerificationC
     arguments = read_rankings(proof, spec)
     if not arguments:
         return conditions
-    hinted = {key.rpartition("/")[2] for key in proof.lemmas}
+    hinted = {ObligationKey.parse(key).claim for key in proof.lemmas}
     premises = (x for argument in arguments for x in RankingFormulas(spec, argument).premises())
     ranked = conditions.add_rule_premises_to_goals(
         [x for x in premises if x.formula.name in hinted or not _follows_from_can_progress(x)]
@@ -102,7 +103,7 @@ def add_ranking_obligations(conditions: VerificationConditions) -> VerificationC
         if (
             may_name_ranking_premise(proof, key)
             and key not in known
-            and key.partition("/")[2] not in taken
+            and ObligationKey.parse(key).claim not in taken
         ):
             raise Diagnostic.PROOF_LEMMA.error(
                 proof.at("lemmas", key), name=key, protocol=spec.name

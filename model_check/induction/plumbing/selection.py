@@ -19,6 +19,7 @@ from ....spec.lang.errors import Unsupported
 from ...ir import walk
 from ..argument.prover import ArgumentProver
 from ..argument.search import ProofSearch
+from ..obligations.names import ObligationKey, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from ..solving.prover import ObligationResult
 from ..solving.queries import Query
@@ -91,9 +92,11 @@ class PlumbingProver(ArgumentProver):
     def _select(self, report: Callable[[ObligationResult], None]) -> Selection:
         while True:
             dropped = len(self._dropped)
-            cells = [x for x in self.conditions.obligations if self._is_wanted(x.property_name)]
-            found = self.prove(cells, report)
-            used = {x.removesuffix("'") for r in found.values() for x in r.lemmas}
+            obligations = [
+                x for x in self.conditions.obligations if self._is_wanted(x.property_name)
+            ]
+            found = self.prove(obligations, report)
+            used = {unprimed(x) for r in found.values() for x in r.lemmas}
             new = [x for x in self.candidates if x in used and x not in self._needed]
             self._needed |= dict.fromkeys(new)
             if new or len(self._dropped) > dropped:
@@ -113,12 +116,13 @@ class PlumbingProver(ArgumentProver):
     def _list_reached(self, found: Mapping[str, ObligationResult]) -> list[str]:
         """Return the candidates that the author's lemmas and the actions rest on in the end."""
         uses: dict[str, set[str]] = {}
-        for cell in self.conditions.obligations:
-            for name in (cell.name, f"any state/{cell.property_name}"):
+        for obligation in self.conditions.obligations:
+            for name in (
+                obligation.name,
+                str(ObligationKey.of_implication(obligation.property_name)),
+            ):
                 lemmas = found[name].lemmas if name in found else ()
-                uses.setdefault(cell.property_name, set()).update(
-                    x.removesuffix("'") for x in lemmas
-                )
+                uses.setdefault(obligation.property_name, set()).update(unprimed(x) for x in lemmas)
         reached = [x for x in uses if x not in self.candidates]
         for name in reached:  # the list grows during iteration
             reached += uses[name].difference(reached) if name in uses else ()
@@ -128,7 +132,7 @@ class PlumbingProver(ArgumentProver):
         return name not in self.candidates or (name in self._needed and name not in self._dropped)
 
     def _is_usable(self, lemma: str) -> bool:
-        name = lemma.removesuffix("'")
+        name = unprimed(lemma)
         if self._is_narrow and not self._is_wanted(name):
             return False
         stronger = self.candidates.get(name)
@@ -138,58 +142,66 @@ class PlumbingProver(ArgumentProver):
     def _needs_second_round(self, found: Mapping[str, ObligationResult]) -> bool:
         return self._has_second_round and super()._needs_second_round(found)
 
-    def _gives_up_early(self, cell: ProofObligation) -> bool:
-        is_trial = cell.property_name in self.candidates or (self._is_narrow and self._is_brief)
-        return is_trial or super()._gives_up_early(cell)
+    def _gives_up_early(self, obligation: ProofObligation) -> bool:
+        is_trial = obligation.property_name in self.candidates or (
+            self._is_narrow and self._is_brief
+        )
+        return is_trial or super()._gives_up_early(obligation)
 
     def _list_premises(self, name: str) -> list[str]:
         return [*filter(self._is_usable, super()._list_premises(name))]
 
-    def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
-        if cell.property_name in self.candidates:
+    def post_state_hypotheses(self, obligation: ProofObligation) -> list[str]:
+        if obligation.property_name in self.candidates:
             return []
-        return [x for x in super().post_state_hypotheses(cell) if self._is_usable(x)]
+        return [x for x in super().post_state_hypotheses(obligation) if self._is_usable(x)]
 
-    def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
-        if self._is_brief and cell.name in self._failed and cell.name not in self._known:
-            return self._failed[cell.name]
-        found = self._known.get(cell.name) or super().trivial_or_cached_result(cell)
+    def trivial_or_cached_result(self, obligation: ProofObligation) -> ObligationResult | None:
+        if (
+            self._is_brief
+            and obligation.name in self._failed
+            and obligation.name not in self._known
+        ):
+            return self._failed[obligation.name]
+        found = self._known.get(obligation.name) or super().trivial_or_cached_result(obligation)
         is_valid = found is not None and all(map(self._is_usable, found.lemmas))
         return (
             found
-            if found and is_valid and self.is_lemma_use_non_circular(cell, found.lemmas)
+            if found and is_valid and self.is_lemma_use_non_circular(obligation, found.lemmas)
             else None
         )
 
     def prove_obligation(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> ObligationResult:
-        if (failure := self._dropped.get(cell.property_name)) is not None:
-            return replace(failure, name=cell.name)
-        if among is None and cell.part is ObligationKind.IMPLIED:
-            return super().prove_obligation(cell)  # it comes back with its premises
+        if (failure := self._dropped.get(obligation.property_name)) is not None:
+            return replace(failure, key=obligation.key)
+        if among is None and obligation.part is ObligationKind.IMPLIED:
+            return super().prove_obligation(obligation)  # it comes back with its premises
         usable = [
             *filter(self._is_usable, self.conditions.invariants_by_name if among is None else among)
         ]
-        result = self._prove_from_needed(cell, usable) or super().prove_obligation(cell, usable)
+        result = self._prove_from_needed(obligation, usable) or super().prove_obligation(
+            obligation, usable
+        )
         if result.status.holds:
-            self._known[cell.name] = result
-        elif cell.property_name in self.candidates:
-            self._dropped[cell.property_name] = result
+            self._known[obligation.name] = result
+        elif obligation.property_name in self.candidates:
+            self._dropped[obligation.property_name] = result
         else:
-            self._failed[cell.name] = result
-            self._known.pop(cell.name, None)
+            self._failed[obligation.name] = result
+            self._known.pop(obligation.name, None)
         return result
 
     def _prove_from_needed(
-        self, cell: ProofObligation, usable: Sequence[str]
+        self, obligation: ProofObligation, usable: Sequence[str]
     ) -> ObligationResult | None:
         """Try an obligation without the candidates that nothing has used, so that few are."""
-        if self._gives_up_early(cell):
+        if self._gives_up_early(obligation):
             return None
         may_persist, self._may_persist, self._is_narrow = self._may_persist, False, True
         try:
-            result = super().prove_obligation(cell, [*filter(self._is_usable, usable)])
+            result = super().prove_obligation(obligation, [*filter(self._is_usable, usable)])
         finally:
             self._may_persist, self._is_narrow = may_persist, False
         return result if result.status.holds else None

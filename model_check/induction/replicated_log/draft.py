@@ -10,6 +10,7 @@ from ....spec.lang.protocol import field_names
 from ..inference.overrides import Override, homes_of_types
 from ..inference.proof_source import LANGUAGE, ProofSource
 from ..inference.starting_proof import StartingProof
+from ..obligations.names import ObligationKey
 from .candidates import Candidate, Samples, Stage
 from .earlier_proof import EarlierProof
 from .history import History
@@ -67,7 +68,7 @@ class Draft:
         others = [x.name for x in self.candidates if not x.is_local]
         unsent = [x.name for x in self.candidates if x.formula in self._samples.unsent]
         return {
-            name: (*lemmas, *unsent) if name.partition("/")[0] == "receive" else lemmas
+            name: (*lemmas, *unsent) if ObligationKey.parse(name).subject == "receive" else lemmas
             for name, lemmas in earlier.translate_hints(local, (*others, *goals)).items()
         }
 

@@ -17,6 +17,7 @@ from ...discovery.companions import companions_of
 from ...discovery.importing import import_with_diagnostics
 from ..inference.term_source import format_term
 from ..inference.terms import Term
+from ..obligations.names import ObligationKey, primed
 from .last_proof import LastProofCache
 
 __all__ = ["EarlierProof", "Hints", "find_earlier_proof"]
@@ -53,15 +54,15 @@ class EarlierProof:
         """Return the hints for a proof with these local lemmas and other invariants."""
         names = {old: new for new, x in local.items() if (old := self.name_of(x))}
         names |= {x: x for x in (*others, "defined")}
-        primed = {f"{old}'": f"{new}'" for old, new in names.items()}
+        after = {primed(old): primed(new) for old, new in names.items()}
         found = {}
         for obligation, lemmas in self._hints.items():
-            subject, _, claim = obligation.partition("/")
+            subject, claim = ObligationKey.parse(obligation)
             if claim == "defined" and subject in self._names.values() and subject not in names:
                 continue
             if claim in names:
                 subject = names.get(subject, subject) if claim == "defined" else subject
-                used = (names.get(x) or primed.get(x) for x in lemmas)
+                used = (names.get(x) or after.get(x) for x in lemmas)
                 found[f"{subject}/{names[claim]}"] = (*filter(None, used),)
         return found
 

@@ -16,6 +16,7 @@ from ...backends.fol.terms import TRUE
 from ...backends.fol.values import RecordValue
 from ...native.machine.cache import hash_key_parts
 from ..inference.compile_subclasses import protocol_types_by_name
+from ..obligations.names import is_primed, primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.cache import CachedProof, JsonCache, hash_encoder_inputs
 from ..solving.portfolio import BARE, LEAST_RESOURCES, OWN_RESOURCES, Variation, solve_from
@@ -105,7 +106,7 @@ class Selection:
         names = dict.fromkeys([*self.conditions.goals, DEFINED])
         for name in (work := [*names]):
             used = (y for x in hints if owners.get(x) == name for y in hints[x])
-            new = {x.removesuffix("'") for x in used} - names.keys()
+            new = {unprimed(x) for x in used} - names.keys()
             names |= dict.fromkeys(new)
             work += new
         brief = replace(
@@ -120,7 +121,7 @@ class Selection:
         its results, which hold for any proof whose obligations have the same digests."""
         needed, memory = self.needed(), self.prover.memory
         for name, (known, *_) in [*memory.items()]:
-            if not all(x.removesuffix("'") in needed for x in known.lemmas):
+            if not all(unprimed(x) in needed for x in known.lemmas):
                 del memory[name]
         self._ask_prover(needed, self.hints(), settings, "confirming")
         return {name: known[0] for name, known in memory.items()}
@@ -132,18 +133,20 @@ class Selection:
     def _ask_prover(
         self, names: Collection[str], hints: Hints, settings: ProverSettings, phase: str
     ) -> list[ObligationResult]:
-        cells = [x for x in self.conditions.obligations if x.property_name in names]
+        obligations = [x for x in self.conditions.obligations if x.property_name in names]
         prover, done = self.prover.with_hints(hints, settings), set[str]()
 
         def keep(result: ObligationResult) -> None:
             if known := result.known or result.unchanged:
                 prover.memory[result.name] = [known]
             done.add(result.name)
-            if cell := next((x for x in cells if x.name not in done and x.goal), None):
-                self.current = _whole(cell, None)
-            self._report(f"{phase}, {min(len(done), len(cells))} of {len(cells)}: {result.name}")
+            if obligation := next((x for x in obligations if x.name not in done and x.goal), None):
+                self.current = _whole(obligation, None)
+            self._report(
+                f"{phase}, {min(len(done), len(obligations))} of {len(obligations)}: {result.name}"
+            )
 
-        return [*prover.prove(cells, keep).values()]
+        return [*prover.prove(obligations, keep).values()]
 
     def run(self, effort: int) -> bool:
         """Return whether the goals are proved, with ``effort`` times the least resources."""
@@ -158,7 +161,7 @@ class Selection:
         found = dict.fromkeys([*self.conditions.goals, DEFINED])
         for name in (work := [*found]):
             for part in self._parts.get(name, ()):
-                new = {x.removesuffix("'") for x in part.core or ()} - found.keys()
+                new = {unprimed(x) for x in part.core or ()} - found.keys()
                 new = {x for x in new if x not in self.dropped or self.is_essential(x)}
                 found |= dict.fromkeys(new)
                 work += new
@@ -170,7 +173,7 @@ class Selection:
         needed = self.needed()
         for name in needed:
             for part in self._parts.get(name, ()):
-                used = {x for x in part.core or () if x != name and x.removesuffix("'") in needed}
+                used = {x for x in part.core or () if x != name and unprimed(x) in needed}
                 if used or part.obligation.part is ObligationKind.IMPLIED:
                     found.setdefault(part.obligation.name, set()).update(used)
         return {name: tuple(sorted(used)) for name, used in found.items()}
@@ -199,7 +202,7 @@ class Selection:
         return name not in self._parts or not all(map(self._is_proved, self._parts[name]))
 
     def _is_usable(self, hypothesis: str) -> bool:
-        name = hypothesis.removesuffix("'")
+        name = unprimed(hypothesis)
         return name not in self.dropped or self.is_essential(name)
 
     def _is_proved(self, part: Part) -> bool:
@@ -250,10 +253,12 @@ class Selection:
     def _prove_part(self, name: str, part: Part) -> bool:
         known = self._answers.get(part.key)
         if isinstance(known, list) and all(x in self._names for x, _ in known):
-            part.core = tuple(self._names[x] + ("'" if primed else "") for x, primed in known)
+            part.core = tuple(
+                primed(self._names[x]) if is_after else self._names[x] for x, is_after in known
+            )
             if self._is_proved(part):
                 return True
-            part.lost = next(x for x in part.core if not self._is_usable(x)).removesuffix("'")
+            part.lost = unprimed(next(x for x in part.core if not self._is_usable(x)))
         part.core, stage = None, self._stage_of(name)
         own = (name,) if assumes_own_invariant(part.obligation) else ()
         if self._attempt(part, own, Variation(BARE, OWN_RESOURCES)) is None:
@@ -269,7 +274,7 @@ class Selection:
                 self._add_triggering_lemmas(part, variation)
                 return True
         part.saturated = [own, *part.saturated]
-        families = {x.removesuffix("'") for each in stage.uses for x in each.split()}
+        families = {unprimed(x) for each in stage.uses for x in each.split()}
         part.lost = part.lost or next((x for x in self.dropped if x in families), None)
         return False
 
@@ -345,17 +350,17 @@ class Selection:
                     continue
             if x.family in wanted and (is_earlier or kind is not ObligationKind.IMPLIED):
                 yield x.name
-            if f"{x.family}'" in wanted and is_earlier:
+            if primed(x.family) in wanted and is_earlier:
                 if kind in (ObligationKind.CONSECUTION, ObligationKind.STEP):
-                    yield f"{x.name}'"
+                    yield primed(x.name)
 
     def query_with(self, part: Part, lemmas: Sequence[str]) -> Query:
         """Return the query of a part with some hypotheses."""
         hypotheses, action = {}, part.obligation.action
         for x in lemmas:
-            if x.endswith("'") and action:
+            if is_primed(x) and action:
                 case = self.encoder.action_cases(action)[part.query.case]
-                hypotheses[x] = self.encoder.encode_post_state_invariant(x[:-1], case)
+                hypotheses[x] = self.encoder.encode_post_state_invariant(unprimed(x), case)
             else:
                 hypotheses[x] = self.encoder.encode_pre_state_invariant(x)
         return replace(part.query, hypotheses=hypotheses)
@@ -364,7 +369,7 @@ class Selection:
         return solve_from(self.prover.encoder_for_options, self.query_with(part, lemmas), variation)
 
     def _digest_of(self, hypothesis: str) -> tuple[str, bool]:
-        return self._digests[hypothesis.removesuffix("'")], hypothesis.endswith("'")
+        return self._digests[unprimed(hypothesis)], is_primed(hypothesis)
 
     def _keep_core(self, part: Part, lemmas: Sequence[str]) -> None:
         part.core, self._answers[part.key] = (*lemmas,), [*map(self._digest_of, lemmas)]

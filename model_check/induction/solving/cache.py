@@ -28,6 +28,7 @@ from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.solver import SolverResult, z3_version
 from ...ir import nodes as n
 from ...native.machine.cache import MOST_BYTES, Cache, find_cache_folder, hash_key_parts
+from ..obligations.names import unprimed
 from ..obligations.proof_obligations import ProofObligation, VerificationConditions
 
 __all__ = [
@@ -137,9 +138,9 @@ class ProofCache:
     def add_proofs(self, found: Mapping[str, CachedProof]) -> None:
         """Add newly proved obligations to the entry."""
         memory = self.read()
-        for cell, known in found.items():
-            others = [k for k in memory.get(cell, []) if k.digest != known.digest]
-            memory[cell] = [known, *others][:PROOFS_PER_OBLIGATION]
+        for name, known in found.items():
+            others = [k for k in memory.get(name, []) if k.digest != known.digest]
+            memory[name] = [known, *others][:PROOFS_PER_OBLIGATION]
         self._kept.put(self._name, memory)
 
 
@@ -152,18 +153,18 @@ def instance_cache_key(model: Model) -> str:
 
 def hash_obligation_inputs(
     conditions: VerificationConditions,
-    cell: ProofObligation,
+    obligation: ProofObligation,
     lemmas: Iterable[str],
     how: tuple[EncodingOptions, bool],
 ) -> str:
     """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
     names = sorted(lemmas)
-    parts = [x for x in (cell.action, cell.goal) if x is not None]
-    parts += [conditions.invariants_by_name[x.removesuffix("'")] for x in names]
-    if cell.action is None and cell.property_name in conditions.inductions:
-        parts.append(conditions.inductions[cell.property_name])
-    has_lemmas = conditions.may_assume_invariants(cell)  # if not, the queries omit them
-    question = repr((how, cell.part.value, cell.name, has_lemmas, names))
+    parts = [x for x in (obligation.action, obligation.goal) if x is not None]
+    parts += [conditions.invariants_by_name[unprimed(x)] for x in names]
+    if obligation.action is None and obligation.property_name in conditions.inductions:
+        parts.append(conditions.inductions[obligation.property_name])
+    has_lemmas = conditions.may_assume_invariants(obligation)  # if not, the queries omit them
+    question = repr((how, obligation.part.value, obligation.name, has_lemmas, names))
     return hash_key_parts([question, hash_encoder_inputs(conditions, parts)])
 
 

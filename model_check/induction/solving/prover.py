@@ -35,6 +35,7 @@ from ...backends.fol.terms import Term, conjuncts, function_symbols_in, negate
 from ...ir import nodes as n
 from ..bounded.cores import NOT_INDUCTIVE, NotInductive, OnDemand
 from ..file_names import unique_file_names
+from ..obligations.names import ObligationKey, primed
 from ..obligations.proof_obligations import (
     ANY_STATE,
     ObligationKind,
@@ -125,7 +126,7 @@ class ObligationResult:
     **Units** ``work`` is in Z3's resource units; ``seconds`` is processor time.
     """
 
-    name: str
+    key: ObligationKey
     status: ProofStatus
     strategy: str = ""
     lemmas: tuple[str, ...] = ()
@@ -147,6 +148,10 @@ class ObligationResult:
     """For a written argument, the record of each query that was solved in this run."""
     searched: int = 0
     """How many of those queries needed more than the record that the prover was given."""
+
+    @property
+    def name(self) -> str:
+        return str(self.key)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -219,7 +224,7 @@ class Prover:
 
     def prove(
         self,
-        cells: Sequence[ProofObligation],
+        obligations: Sequence[ProofObligation],
         report: Callable[[ObligationResult], None] | None = None,
         is_refuted: Callable[[Sequence[str]], bool] | None = None,
     ) -> dict[str, ObligationResult]:
@@ -232,23 +237,27 @@ class Prover:
         """
         found: dict[str, ObligationResult] = {}
         implied: dict[str, ObligationResult] = {}
-        left, open_count = cells, 0
+        left, open_count = obligations, 0
         for in_haste in (True, False):
             self._in_haste = in_haste
             new = self.find_implied_invariants(left)
-            implied |= {r.name.partition("/")[2]: r for r in new}
+            implied |= {r.key.claim: r for r in new}
             waiting = []
-            for cell in cells:
-                before = found.get(cell.name)
-                if cell.property_name in implied and cell.part in (
+            for obligation in obligations:
+                before = found.get(obligation.name)
+                if obligation.property_name in implied and obligation.part in (
                     ObligationKind.INITIATION,
                     ObligationKind.CONSECUTION,
                 ):
                     if before is None or before.status is not ProofStatus.IMPLIED:
-                        lemmas = implied[cell.property_name].lemmas
-                        new.append(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=lemmas))
-                elif before is None or not self.is_lemma_use_non_circular(cell, before.lemmas):
-                    waiting.append(cell)
+                        lemmas = implied[obligation.property_name].lemmas
+                        new.append(
+                            ObligationResult(obligation.key, ProofStatus.IMPLIED, lemmas=lemmas)
+                        )
+                elif before is None or not self.is_lemma_use_non_circular(
+                    obligation, before.lemmas
+                ):
+                    waiting.append(obligation)
             for result in chain(new, self._prove_in_turns(waiting)):
                 if result.status.holds or not self._in_haste:
                     found[result.name] = result
@@ -258,42 +267,50 @@ class Prover:
                         open_count := open_count + (not result.status.holds)
                     ) > self.settings.most_open:
                         raise TooManyOpenError
-            left = [cell for cell in cells if cell.name not in found]
-            if in_haste and left and is_refuted and is_refuted([cell.name for cell in left]):
+            left = [obligation for obligation in obligations if obligation.name not in found]
+            if (
+                in_haste
+                and left
+                and is_refuted
+                and is_refuted([obligation.name for obligation in left])
+            ):
                 self.settings = replace(self.settings, thorough=False)
-        order = [*(r.name for r in implied.values()), *(cell.name for cell in cells)]
+        order = [
+            *(r.name for r in implied.values()),
+            *(obligation.name for obligation in obligations),
+        ]
         return {name: found[name] for name in order}
 
-    def is_lemma_use_non_circular(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
+    def is_lemma_use_non_circular(self, obligation: ProofObligation, lemmas: Iterable[str]) -> bool:
         """Return whether a proof from these lemmas is not circular, given the known
         implications."""
-        primed = set(lemmas) - self.conditions.invariants_by_name.keys()
-        return not primed or primed.issubset(self.post_state_hypotheses(cell))
+        after = set(lemmas) - self.conditions.invariants_by_name.keys()
+        return not after or after.issubset(self.post_state_hypotheses(obligation))
 
-    def _prove_in_turns(self, cells: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
+    def _prove_in_turns(self, obligations: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
         """Give every obligation a share of the solver's work before any gets a larger one."""
         self._share = FIRST_SHARE
-        while cells:
+        while obligations:
             paused = set[str]()
-            for result in self._prove_all(cells):
+            for result in self._prove_all(obligations):
                 self.failures.update(result.failures)
                 if result.reason == PAUSED and self._share < self.settings.largest_share:
                     paused.add(result.name)
                 else:
                     yield result
-            cells, self._share = [x for x in cells if x.name in paused], 2 * self._share
+            obligations, self._share = [x for x in obligations if x.name in paused], 2 * self._share
         self._share = math.inf
 
-    def _prove_all(self, cells: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
+    def _prove_all(self, obligations: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
         """Yield the result of each obligation, in any order.
 
         The first round starts worker processes only after it has run for longer than it takes to
         start them and to rebuild the formulas in each.
         """
         waiting: deque[ProofObligation] = deque()
-        for cell in cells:
-            if (quick := self.trivial_or_cached_result(cell)) is None:
-                waiting.append(cell)
+        for obligation in obligations:
+            if (quick := self.trivial_or_cached_result(obligation)) is None:
+                waiting.append(obligation)
             else:
                 yield quick
         until_s = time.process_time() + SINGLE_PROCESS_S * self._in_haste
@@ -302,12 +319,14 @@ class Prover:
             if jobs > 1 and time.process_time() >= until_s:
                 from ...support.worker_pool import run_in_parallel  # noqa: PLC0415  # slow to load
 
-                tasks = [partial(self.prove_obligation, cell) for cell in waiting]
+                tasks = [partial(self.prove_obligation, obligation) for obligation in waiting]
                 yield from run_in_parallel(tasks, jobs, in_order=False)
                 return
             yield self.prove_obligation(waiting.popleft())
 
-    def find_implied_invariants(self, cells: Sequence[ProofObligation]) -> list[ObligationResult]:
+    def find_implied_invariants(
+        self, obligations: Sequence[ProofObligation]
+    ) -> list[ObligationResult]:
         """Find the invariants that follow from other invariants in every state.
 
         A lemma is tried only if its docstring cites other lemmas, and only from those. A premise
@@ -315,7 +334,7 @@ class Prover:
         """
         wanted = {
             c.property_name: c.goal
-            for c in cells
+            for c in obligations
             if c.part is ObligationKind.CONSECUTION and c.goal is not None
         }
         found = []
@@ -329,14 +348,18 @@ class Prover:
             if p.name not in self.conditions.goals:
                 reasons = self.conditions.lemmas_cited_in_docstring(p.name)
                 if self.conditions.proof.triggers == "positions":
-                    reasons = (*self.conditions.proof.lemmas.get(f"any state/{p.name}", ()),)
+                    reasons = (
+                        *self.conditions.proof.lemmas.get(
+                            str(ObligationKey.of_implication(p.name)), ()
+                        ),
+                    )
                 among = [x for x in among if x in reasons]
             if not among:
                 continue
-            cell = self.conditions.implied_invariant_obligation(p)
-            known = self.trivial_or_cached_result(cell)
+            obligation = self.conditions.implied_invariant_obligation(p)
+            known = self.trivial_or_cached_result(obligation)
             if known is None or not set(known.lemmas) <= set(among):
-                known = self.prove_obligation(cell, among)
+                known = self.prove_obligation(obligation, among)
             if known.status.holds:
                 found.append(known)
                 self.record_implied_invariant(p.name, known.lemmas)
@@ -367,42 +390,47 @@ class Prover:
             (order[x] for x in self._with_premises(name) if x not in self._implied), default=0
         )
 
-    def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
+    def post_state_hypotheses(self, obligation: ProofObligation) -> list[str]:
         """Return the primed invariants that may be assumed in the post-state: those whose
         preservation does not depend on this obligation."""
         if self.conditions.inherited:  # they hold after a step only once it is shown to refine
             return []
-        if cell.part is ObligationKind.STEP and cell.action is not ANY_STATE:
-            return [f"{x}'" for x in self.conditions.invariants_by_name]
-        if cell.part is not ObligationKind.CONSECUTION:
+        if obligation.part is ObligationKind.STEP and obligation.action is not ANY_STATE:
+            return [primed(x) for x in self.conditions.invariants_by_name]
+        if obligation.part is not ObligationKind.CONSECUTION:
             return []
-        here = self.conditions.invariant_order_indices[cell.property_name]
+        here = self.conditions.invariant_order_indices[obligation.property_name]
         if not self._positions:
             names = self.conditions.invariants_by_name
             self._positions = {x: self.position_in_proof_order(x) for x in names}
-        return [f"{x}'" for x, position in self._positions.items() if position < here]
+        return [primed(x) for x, position in self._positions.items() if position < here]
 
     # --------------------------------------------------------------------------- one obligation
-    def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
+    def trivial_or_cached_result(self, obligation: ProofObligation) -> ObligationResult | None:
         """Return the result of an obligation that needs no solver: the action changes nothing
         relevant, or the cache has a proof. Otherwise return None."""
-        if is_trivially_preserved(cell):
-            assert cell.goal is not None
-            lemmas = (cell.goal.name,)
-            return ObligationResult(cell.name, ProofStatus.UNCHANGED, lemmas=lemmas)
+        if is_trivially_preserved(obligation):
+            assert obligation.goal is not None
+            lemmas = (obligation.goal.name,)
+            return ObligationResult(obligation.key, ProofStatus.UNCHANGED, lemmas=lemmas)
         if self.settings.seeds or self.settings.smtlib is not None or self.settings.lock:
             return None
-        for known in self.memory.get(cell.name, ()):
+        for known in self.memory.get(obligation.name, ()):
             if self.settings.solver != "z3" and known.confirmed != (cvc5_version() or ""):
                 continue
-            if not self.is_lemma_use_non_circular(cell, known.lemmas):
+            if not self.is_lemma_use_non_circular(obligation, known.lemmas):
                 continue
             how = (known.style, known.split)
-            if hash_obligation_inputs(self.conditions, cell, known.lemmas, how) == known.digest:
+            if (
+                hash_obligation_inputs(self.conditions, obligation, known.lemmas, how)
+                == known.digest
+            ):
                 if known.strategy == SAME_FORMULA:
-                    return ObligationResult(cell.name, ProofStatus.UNCHANGED, lemmas=known.lemmas)
+                    return ObligationResult(
+                        obligation.key, ProofStatus.UNCHANGED, lemmas=known.lemmas
+                    )
                 return ObligationResult(
-                    cell.name,
+                    obligation.key,
                     ProofStatus.KNOWN,
                     known.strategy,
                     known.lemmas,
@@ -413,7 +441,7 @@ class Prover:
         return None
 
     def prove_obligation(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> ObligationResult:
         """Try strategies until one proves the obligation from ``among`` (default: any
         invariants)."""
@@ -422,41 +450,46 @@ class Prover:
         sizes: tuple[tuple[str, int], ...] = ()
         failed, work = dict[str, str](), 0
         try:
-            if cell.part is ObligationKind.CONSECUTION and self.is_syntactically_preserved(cell):
-                return self.build_unchanged_result(cell)
-            for strategy in self.strategies(cell, among):
+            if obligation.part is ObligationKind.CONSECUTION and self.is_syntactically_preserved(
+                obligation
+            ):
+                return self.build_unchanged_result(obligation)
+            for strategy in self.strategies(obligation, among):
                 if time.monotonic() >= (self.settings.deadline_s or math.inf):
                     best = TIME_LIMIT
                     break
-                if self.failures and (key := self._digest_of(cell, strategy)) in self.failures:
+                if (
+                    self.failures
+                    and (key := self._digest_of(obligation, strategy)) in self.failures
+                ):
                     best = self.failures[key] or best
                     continue
                 if work >= self._share:
                     best = PAUSED
                     break
-                reply = self.try_strategy(cell, strategy)
+                reply = self.try_strategy(obligation, strategy)
                 if reply.answer is SolverAnswer.UNKNOWN:
-                    key, work = self._digest_of(cell, strategy), work + reply.work
+                    key, work = self._digest_of(obligation, strategy), work + reply.work
                     self.failures[key] = failed[key] = reply.reason
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
-                    result = self.build_proved_result(cell, strategy, reply)
+                    result = self.build_proved_result(obligation, strategy, reply)
                     return replace(result, seconds=time.process_time() - start_s)
                 if reply.answer is SolverAnswer.SATISFIABLE and not strategy.style.named:
                     if among is None and set(strategy.lemmas) >= set(
-                        self.usable_hypothesis_names(cell, None)
+                        self.usable_hypothesis_names(obligation, None)
                     ):
-                        best, sizes = self._describe_model(cell, strategy, reply), reply.sizes
+                        best, sizes = self._describe_model(obligation, strategy, reply), reply.sizes
                         break
                 best = reply.reason or best
         except Unsupported as error:
-            return ObligationResult(cell.name, ProofStatus.UNSUPPORTED, reason=str(error))
+            return ObligationResult(obligation.key, ProofStatus.UNSUPPORTED, reason=str(error))
         except NotInductive as error:
             best = str(error)
-        if cell.part is ObligationKind.DEFINED and not self._in_haste and best != PAUSED:
-            best += self.locate_undefined_expression(cell)
+        if obligation.part is ObligationKind.DEFINED and not self._in_haste and best != PAUSED:
+            best += self.locate_undefined_expression(obligation)
         seconds = time.process_time() - start_s
         return ObligationResult(
-            cell.name,
+            obligation.key,
             ProofStatus.UNKNOWN,
             seconds=seconds,
             reason=best,
@@ -464,30 +497,30 @@ class Prover:
             failures=(*failed.items(),),
         )
 
-    def _digest_of(self, cell: ProofObligation, strategy: ProofStrategy) -> str:
+    def _digest_of(self, obligation: ProofObligation, strategy: ProofStrategy) -> str:
         how = (strategy.style, strategy.split)
-        inputs = hash_obligation_inputs(self.conditions, cell, strategy.lemmas, how)
+        inputs = hash_obligation_inputs(self.conditions, obligation, strategy.lemmas, how)
         return f"{inputs} {strategy.resources} {strategy.models}"
 
     def _describe_model(
-        self, cell: ProofObligation, strategy: ProofStrategy, reply: SolverResult
+        self, obligation: ProofObligation, strategy: ProofStrategy, reply: SolverResult
     ) -> str:
         """Say what a solver's model shows. It is no counterexample if a function in it may have
         values that the real one has not."""
         lowering = self.encoder_for_options(strategy.style)
-        queries = lowering.queries(cell, strategy.lemmas)
+        queries = lowering.queries(obligation, strategy.lemmas)
         formulas = (f for q in queries for _, f in lowering.query_to_named_assertions(q))
         symbols = (f for x in formulas for f in function_symbols_in(x))
         if what := next(filter(None, map(lowering.signature.approximated.get, symbols)), None):
             return f"it does not follow from the bounds that are known of {what}"
         return _describe_solver_counterexample(reply.sizes)
 
-    def locate_undefined_expression(self, cell: ProofObligation) -> str:
+    def locate_undefined_expression(self, obligation: ProofObligation) -> str:
         """Return a line about the first expression that is not shown to be defined, if any."""
         lowering = self.encoder_for_options(default_encoding(self.conditions))
         limit = min(self.settings.resources, FIRST_TRY_RESOURCES)
         with suppress(Unsupported):
-            for q in lowering.queries(cell):
+            for q in lowering.queries(obligation):
                 parts = {q.goal, *conjuncts(q.goal)}
                 for goal, e in list(lowering.partial_expressions.items()):
                     is_late = time.monotonic() >= (self.settings.deadline_s or math.inf)
@@ -499,18 +532,18 @@ class Prover:
                         return f"\n    {e.span}: {_describe_undefined(e)}"
         return ""
 
-    def is_syntactically_preserved(self, cell: ProofObligation) -> bool:
+    def is_syntactically_preserved(self, obligation: ProofObligation) -> bool:
         """Return whether the invariant is the same formula in the post-state as in the
         pre-state."""
         return not self.encoder_for_options(first_attempt_encoding(self.conditions)).queries(
-            cell, ()
+            obligation, ()
         )
 
-    def build_unchanged_result(self, cell: ProofObligation) -> ObligationResult:
+    def build_unchanged_result(self, obligation: ProofObligation) -> ObligationResult:
         """Finding that a formula is unchanged needs no solver, but costs as much as encoding it."""
-        lemmas, style = (cell.property_name,), first_attempt_encoding(self.conditions)
+        lemmas, style = (obligation.property_name,), first_attempt_encoding(self.conditions)
         entry = CachedProof(
-            digest=hash_obligation_inputs(self.conditions, cell, lemmas, (style, False)),
+            digest=hash_obligation_inputs(self.conditions, obligation, lemmas, (style, False)),
             lemmas=lemmas,
             style=style,
             split=False,
@@ -518,10 +551,12 @@ class Prover:
             work=0,
             seconds=0.0,
         )
-        return ObligationResult(cell.name, ProofStatus.UNCHANGED, lemmas=lemmas, unchanged=entry)
+        return ObligationResult(
+            obligation.key, ProofStatus.UNCHANGED, lemmas=lemmas, unchanged=entry
+        )
 
     def strategies(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> Iterator[ProofStrategy]:
         """Yield the strategies to try, those with small resource limits first.
 
@@ -532,64 +567,71 @@ class Prover:
         """
         main = default_encoding(self.conditions)
         most = self.settings.resources
-        named = self.lemma_hints_from_source(cell, among)
-        for h in self.lemma_hints_from_cache(cell, among):
+        named = self.lemma_hints_from_source(obligation, among)
+        for h in self.lemma_hints_from_cache(obligation, among):
             yield ProofStrategy(
                 h.name, h.lemmas, h.style or main, min(most, 10 * FIRST_TRY_RESOURCES), h.split
             )
         if main.by_reads:
-            yield from self.read_trigger_strategies(cell, named, among)
+            yield from self.read_trigger_strategies(obligation, named, among)
             return
         small, little, more = (
             min(most, x)
             for x in (FIRST_TRY_RESOURCES // 4, FIRST_TRY_RESOURCES, 3 * FIRST_TRY_RESOURCES)
         )
         if among is not None:
-            yield from self.cheap_implication_strategies(cell, among)
+            yield from self.cheap_implication_strategies(obligation, among)
             if self.settings.thorough and not self._in_haste:
                 yield from strategies_with_opaque_subformulas(
-                    main, self.explicitly_named_lemma_hints(cell, among), most
+                    main, self.explicitly_named_lemma_hints(obligation, among), most
                 )
                 yield from escalating_strategies(main, named, [little], styles=2)
                 yield from escalating_strategies(
-                    main, self.heuristic_lemma_hints(cell, among), [little], styles=0
+                    main, self.heuristic_lemma_hints(obligation, among), [little], styles=0
                 )
             return
-        yield from self.first_choice_strategies(cell, named)
+        yield from self.first_choice_strategies(obligation, named)
         yield from escalating_strategies(main, named, [small], styles=0)
         if self._in_haste:
             return
         if self.settings.is_inferred:
-            for h in (named[0], self.heuristic_lemma_hints(cell)[-1]):
+            for h in (named[0], self.heuristic_lemma_hints(obligation)[-1]):
                 yield strategy_by_goals(main, h, min(most, 5 * FIRST_TRY_RESOURCES))
                 yield seeded_strategy(main, h, min(most, 5 * FIRST_TRY_RESOURCES))
         yield seeded_strategy(main, named[0], little)
-        yield from self.shallow_strategies(cell, named, min(most, 3 * FIRST_TRY_RESOURCES // 2))
-        yield from self.mbqi_strategies(cell, named, more)
+        yield from self.shallow_strategies(
+            obligation, named, min(most, 3 * FIRST_TRY_RESOURCES // 2)
+        )
+        yield from self.mbqi_strategies(obligation, named, more)
         yield from escalating_strategies(main, named, [little], styles=0)
         if not self.settings.thorough:
             return
         yield strategy_by_goals(main, named[0], more)
         yield from strategies_with_opaque_subformulas(
-            main, self.explicitly_named_lemma_hints(cell), most
+            main, self.explicitly_named_lemma_hints(obligation), most
         )
         yield from escalating_strategies(main, named, [little], styles=2)
         yield from escalating_strategies(main, named, [more], styles=2)
-        cores = self.unsat_core_hints(cell)
+        cores = self.unsat_core_hints(obligation)
         yield from strategies_with_opaque_subformulas(main, cores[:1], most)
-        yield from self.shallow_strategies(cell, cores, min(most, 8 * FIRST_TRY_RESOURCES))
+        yield from self.shallow_strategies(obligation, cores, min(most, 8 * FIRST_TRY_RESOURCES))
         found = [*named, *cores]
         yield from escalating_strategies(main, found, [little, min(most, 8 * FIRST_TRY_RESOURCES)])
-        yield from self.mbqi_strategies(cell, [*cores, *named], most)
-        yield from escalating_strategies(main, [*found, *self.heuristic_lemma_hints(cell)], [most])
+        yield from self.mbqi_strategies(obligation, [*cores, *named], most)
+        yield from escalating_strategies(
+            main, [*found, *self.heuristic_lemma_hints(obligation)], [most]
+        )
 
     def read_trigger_strategies(
-        self, cell: ProofObligation, named: Sequence[LemmaHint], among: Sequence[str] | None
+        self, obligation: ProofObligation, named: Sequence[LemmaHint], among: Sequence[str] | None
     ) -> Iterator[ProofStrategy]:
         """Yield the strategies of ``Proof(triggers="reads")``. They try only the implications that
         the author names."""
         main, most = default_encoding(self.conditions), self.settings.resources
-        if cell.part is ObligationKind.IMPLIED and cell.name not in self.conditions.proof.lemmas:
+        if (
+            obligation.part is ObligationKind.IMPLIED
+            and obligation.name not in self.conditions.proof.lemmas
+        ):
             return
         if main.by_positions:
             limit = min(most, 8 * FIRST_TRY_RESOURCES) if self._in_haste else most
@@ -601,7 +643,7 @@ class Prover:
                 main, named[:1], [min(most, FIRST_TRY_RESOURCES)], styles=0
             )
             named = named[1:]
-        split = cell.part is ObligationKind.DEFINED and cell.action is not None
+        split = obligation.part is ObligationKind.DEFINED and obligation.action is not None
         if self.conditions.proof.rankings:  # their lemmas range over all classes of messages
             narrow = replace(main, laws=False, integers="read")
             name = f"{named[0].name}, without laws, at reads only"
@@ -610,12 +652,12 @@ class Prover:
         if self.settings.thorough and not self._in_haste:
             yield from strategies_by_reads(main, named[0], most, split)
             cited = (*named[0].lemmas, *named[-1].lemmas)
-            usable = self.usable_hypothesis_names(cell, among)
-            wider = self.make_lemma_hint(cell, named[-1].name, cited, usable)
+            usable = self.usable_hypothesis_names(obligation, among)
+            wider = self.make_lemma_hint(obligation, named[-1].name, cited, usable)
             yield from strategies_by_reads(main, wider, min(most, 5 * FIRST_TRY_RESOURCES), split)
 
     def shallow_strategies(
-        self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
+        self, obligation: ProofObligation, hints: Sequence[LemmaHint], limit: int
     ) -> Iterator[ProofStrategy]:
         """Yield the style that suits arguments about several quorums, from the most promising hint
         and from all invariants."""
@@ -626,32 +668,32 @@ class Prover:
             style = replace(default_encoding(self.conditions), shallow=True)
             if has_ranges:  # they are of ballots or terms, and no sequence can trigger them
                 style = replace(style, integers="all")
-            chosen = [h for h in hints if h.lemmas != (cell.property_name,)][:1]
+            chosen = [h for h in hints if h.lemmas != (obligation.property_name,)][:1]
             half = (limit + 1) // 2  # to Z3, 0 means no limit
-            for h in (*chosen, self.heuristic_lemma_hints(cell)[-1]):
+            for h in (*chosen, self.heuristic_lemma_hints(obligation)[-1]):
                 narrow = replace(style, by_premises=True)
                 yield ProofStrategy(f"{h.name}, shallow, by premises", h.lemmas, narrow, half)
                 yield ProofStrategy(f"{h.name}, shallow", h.lemmas, style, limit)
 
     def mbqi_strategies(
-        self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
+        self, obligation: ProofObligation, hints: Sequence[LemmaHint], limit: int
     ) -> Iterator[ProofStrategy]:
         """Yield MBQI from the first hint and from all invariants, and then from all hypotheses in
         the form that may refute the obligation. On sequences, only few lemmas let it end."""
         main = default_encoding(self.conditions)
         if not self.conditions.uses_sequences:
-            for hint in (*hints[:1], self.heuristic_lemma_hints(cell)[-1]):
+            for hint in (*hints[:1], self.heuristic_lemma_hints(obligation)[-1]):
                 style = replace(main, by_premises=True)
                 yield ProofStrategy(
                     f"{hint.name}, by premises", hint.lemmas, style, limit, models=True
                 )
-            every = LemmaHint("all lemmas", tuple(self.usable_hypothesis_names(cell, None)))
+            every = LemmaHint("all lemmas", tuple(self.usable_hypothesis_names(obligation, None)))
             yield mbqi_strategy(main, every, limit)
         if self.settings.is_inferred or self.settings.thorough:
             yield from strategies_without_triggers(main, hints[0], limit)
 
     def first_choice_strategies(
-        self, cell: ProofObligation, named: Sequence[LemmaHint]
+        self, obligation: ProofObligation, named: Sequence[LemmaHint]
     ) -> Iterator[ProofStrategy]:
         """Yield the strategies that prove nearly every obligation, from the author's own lemmas."""
         first, most = first_attempt_encoding(self.conditions), self.settings.resources
@@ -665,19 +707,19 @@ class Prover:
                 default_encoding(self.conditions), named[0], 2 * small
             )
             return
-        for h in self.explicitly_named_lemma_hints(cell):
+        for h in self.explicitly_named_lemma_hints(obligation):
             if written and h.name == written[0].name:
                 yield from islice(strategies_with_opaque_subformulas(first, [h], small), 1)
         reasons = [h for h in named if h.name == "reasons of the text"]
         yield from escalating_strategies(first, written or reasons, [ample], styles=0)
 
     def cheap_implication_strategies(
-        self, cell: ProofObligation, among: Sequence[str]
+        self, obligation: ProofObligation, among: Sequence[str]
     ) -> Iterator[ProofStrategy]:
         """Yield cheap strategies for an implication; most invariants are not implied by others."""
         first, most = first_attempt_encoding(self.conditions), self.settings.resources
         small = min(most, FIRST_TRY_RESOURCES // 4)
-        hints = [h for h in self.explicitly_named_lemma_hints(cell, among) if h.lemmas]
+        hints = [h for h in self.explicitly_named_lemma_hints(obligation, among) if h.lemmas]
         yield from escalating_strategies(first, hints, [small], styles=0)
         for h in hints:
             yield from islice(strategies_with_opaque_subformulas(first, [h], most), 2)
@@ -687,127 +729,135 @@ class Prover:
                 fallback_encodings(first)["all unfolded"],
                 small,
             )
-        if cell.name in self.conditions.proof.lemmas:  # the author says that it is implied
+        if obligation.name in self.conditions.proof.lemmas:  # the author says that it is implied
             yield from escalating_strategies(first, hints, [most], styles=0)
         yield ProofStrategy("all lemmas", tuple(among), first, min(most, FIRST_TRY_RESOURCES // 8))
 
     # --------------------------------------------------------------------------- lemma selection
     def make_lemma_hint(
-        self, cell: ProofObligation, name: str, lemmas: Iterable[str], among: Iterable[str]
+        self, obligation: ProofObligation, name: str, lemmas: Iterable[str], among: Iterable[str]
     ) -> LemmaHint:
         """Build a hint from lemmas in source order, adding the obligation's own invariant if it is
         a hypothesis."""
-        own = [cell.property_name] if assumes_own_invariant(cell) else []
+        own = [obligation.property_name] if assumes_own_invariant(obligation) else []
         wanted = {*lemmas, *own}
         return LemmaHint(name, tuple(x for x in among if x in wanted))
 
     def usable_hypothesis_names(
-        self, cell: ProofObligation, among: Sequence[str] | None
+        self, obligation: ProofObligation, among: Sequence[str] | None
     ) -> list[str]:
         """Return the names of all invariants, primed or not, that the obligation may assume."""
         return [
             *(self.conditions.invariants_by_name if among is None else among),
-            *self.post_state_hypotheses(cell),
+            *self.post_state_hypotheses(obligation),
         ]
 
     def lemma_hints_from_cache(
-        self, cell: ProofObligation, among: Sequence[str] | None
+        self, obligation: ProofObligation, among: Sequence[str] | None
     ) -> list[LemmaHint]:
         """Return the sets of lemmas that proved this obligation in earlier runs."""
-        usable = self.usable_hypothesis_names(cell, among)
+        usable = self.usable_hypothesis_names(obligation, among)
         return [
             replace(
-                self.make_lemma_hint(cell, known.strategy, known.lemmas, usable),
+                self.make_lemma_hint(obligation, known.strategy, known.lemmas, usable),
                 style=known.style,
                 split=known.split,
             )
-            for known in self.memory.get(cell.name, ())
+            for known in self.memory.get(obligation.name, ())
             if known.strategy != SAME_FORMULA
         ]
 
     def lemma_hints_from_source(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> list[LemmaHint]:
         """Return the sets of lemmas that the proof's source suggests.
 
         These are the ``lemmas=`` entries for the obligation or its property; the lemmas that the
         property's docstring cites, also primed; and the lemmas that those cite in turn.
         """
-        usable = self.usable_hypothesis_names(cell, among)
+        usable = self.usable_hypothesis_names(obligation, among)
         written = self.conditions.proof.lemmas
         found = [
-            self.make_lemma_hint(cell, "lemmas of the text", written[x], usable)
-            for x in (cell.name, cell.property_name)
+            self.make_lemma_hint(obligation, "lemmas of the text", written[x], usable)
+            for x in (obligation.name, obligation.property_name)
             if x in written
         ]
-        if assumes_own_invariant(cell):
-            found.append(self.make_lemma_hint(cell, "goal only", (), usable))
-        reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
-        after = [f"{x}'" for x in reasons]
+        if assumes_own_invariant(obligation):
+            found.append(self.make_lemma_hint(obligation, "goal only", (), usable))
+        reasons = self.conditions.lemmas_cited_in_docstring(obligation.property_name)
+        after = [primed(x) for x in reasons]
         further = [y for x in reasons for y in (x, *self.conditions.lemmas_cited_in_docstring(x))]
-        found.append(self.make_lemma_hint(cell, "reasons of the text", reasons, usable))
+        found.append(self.make_lemma_hint(obligation, "reasons of the text", reasons, usable))
         found.append(
-            self.make_lemma_hint(cell, "reasons of the text, kept", [*reasons, *after], usable)
+            self.make_lemma_hint(
+                obligation, "reasons of the text, kept", [*reasons, *after], usable
+            )
         )
-        found.append(self.make_lemma_hint(cell, "their reasons", further, usable))
+        found.append(self.make_lemma_hint(obligation, "their reasons", further, usable))
         return found
 
     def explicitly_named_lemma_hints(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> list[LemmaHint]:
         """Return exactly the lemmas that the source names; then the same with the obligation's own
         invariant, which an author need not name."""
         written = self.conditions.proof.lemmas
-        here = next((written[x] for x in (cell.name, cell.property_name) if x in written), ())
-        reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
+        here = next(
+            (written[x] for x in (obligation.name, obligation.property_name) if x in written), ()
+        )
+        reasons = self.conditions.lemmas_cited_in_docstring(obligation.property_name)
         sets = {"lemmas of the text": here, "reasons of the text": reasons}
         usable = self.conditions.invariants_by_name if among is None else among
         bare = [LemmaHint(x, tuple(y for y in usable if y in ls)) for x, ls in sets.items()]
-        own = [self.make_lemma_hint(cell, h.name, h.lemmas, usable) for h in bare if h.lemmas]
+        own = [self.make_lemma_hint(obligation, h.name, h.lemmas, usable) for h in bare if h.lemmas]
         return list(dict.fromkeys([*bare, *own]))
 
-    def unsat_core_hints(self, cell: ProofObligation) -> list[LemmaHint]:
+    def unsat_core_hints(self, obligation: ProofObligation) -> list[LemmaHint]:
         """Return the unsat core on a finite instance, alone and with the cited lemmas.
 
         **Errors** NotInductive when the obligation fails on that instance.
         """
-        core = None if self.cores is None else self.cores.core(cell)
+        core = None if self.cores is None else self.cores.core(obligation)
         if core is None:
             return []
-        usable = self.usable_hypothesis_names(cell, None)
-        reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
-        after = [f"{x}'" for x in reasons]
+        usable = self.usable_hypothesis_names(obligation, None)
+        reasons = self.conditions.lemmas_cited_in_docstring(obligation.property_name)
+        after = [primed(x) for x in reasons]
         return [
-            self.make_lemma_hint(cell, "core of the instance", core, usable),
-            self.make_lemma_hint(cell, "core and reasons", [*core, *reasons], usable),
-            self.make_lemma_hint(cell, "core and reasons, kept", [*core, *reasons, *after], usable),
+            self.make_lemma_hint(obligation, "core of the instance", core, usable),
+            self.make_lemma_hint(obligation, "core and reasons", [*core, *reasons], usable),
+            self.make_lemma_hint(
+                obligation, "core and reasons, kept", [*core, *reasons, *after], usable
+            ),
         ]
 
     def heuristic_lemma_hints(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> list[LemmaHint]:
         """Return sets of lemmas chosen by the fields that they read, and finally all lemmas."""
-        usable = self.usable_hypothesis_names(cell, among)
-        own = (cell.property_name,) if assumes_own_invariant(cell) else ()
-        made = guess_lemma_sets(self.conditions, cell, own)
-        return [self.make_lemma_hint(cell, name, lemmas, usable) for name, lemmas in made.items()]
+        usable = self.usable_hypothesis_names(obligation, among)
+        own = (obligation.property_name,) if assumes_own_invariant(obligation) else ()
+        made = guess_lemma_sets(self.conditions, obligation, own)
+        return [
+            self.make_lemma_hint(obligation, name, lemmas, usable) for name, lemmas in made.items()
+        ]
 
     def try_strategy(
-        self, cell: ProofObligation, strategy: ProofStrategy, seed: int = 0
+        self, obligation: ProofObligation, strategy: ProofStrategy, seed: int = 0
     ) -> SolverResult:
         """Send all queries of an obligation to Z3. The reply is unsatisfiable if each query is."""
         used: dict[str, None] = {}
         work = 0
         lowering = self.encoder_for_options(strategy.style)
         if strategy.style.by_positions:
-            queries, own = lowering.queries(cell, strategy.lemmas), cell.property_name
+            queries, own = lowering.queries(obligation, strategy.lemmas), obligation.property_name
 
             def encoder(style: EncodingOptions) -> QueryEncoder:
                 """Only one with the signature of the queries knows their symbols."""
                 return self.encoder_for_options(replace(style, by_depth=strategy.style.by_depth))
 
             return solve_in_parts(encoder, queries, own, strategy.resources, seed)
-        problems, special = self.build_smt_problems(lowering, cell, strategy)
+        problems, special = self.build_smt_problems(lowering, obligation, strategy)
         if problems and not special:
             return SolverResult(SolverAnswer.UNKNOWN)
         for problem in problems:
@@ -829,7 +879,7 @@ class Prover:
         return SolverResult(SolverAnswer.UNSATISFIABLE, used=tuple(used), work=work)
 
     def build_smt_problems(
-        self, lowering: QueryEncoder, cell: ProofObligation, strategy: ProofStrategy
+        self, lowering: QueryEncoder, obligation: ProofObligation, strategy: ProofStrategy
     ) -> tuple[list[Problem], bool]:
         """Return the assertions of each query under a strategy, and whether the strategy is worth
         running.
@@ -840,8 +890,8 @@ class Prover:
         style = strategy.style
         special = not style.closed and style.laws
         made = []
-        questions = lowering.queries(cell, strategy.lemmas)
-        if strategy.split and cell.part is ObligationKind.DEFINED:
+        questions = lowering.queries(obligation, strategy.lemmas)
+        if strategy.split and obligation.part is ObligationKind.DEFINED:
             questions = [part for q in questions for part in q.split_goal()]
         if style.by_goals:
             questions = [part for q in questions for part in q.split_into_cases()]
@@ -865,7 +915,7 @@ class Prover:
         return made
 
     def build_proved_result(
-        self, cell: ProofObligation, strategy: ProofStrategy, reply: SolverResult
+        self, obligation: ProofObligation, strategy: ProofStrategy, reply: SolverResult
     ) -> ObligationResult:
         """Build the result of a proved obligation, keeping only the lemmas used if they suffice.
 
@@ -874,14 +924,14 @@ class Prover:
         lemmas = strategy.lemmas
         used = tuple(x for x in lemmas if x in reply.used)
         if used != lemmas and not strategy.style.by_positions:
-            again = self.try_strategy(cell, replace(strategy, lemmas=used))
+            again = self.try_strategy(obligation, replace(strategy, lemmas=used))
             if again.answer is SolverAnswer.UNSATISFIABLE:
                 lemmas, reply = used, again
-        confirmed = self.confirm_with_cvc5(cell, replace(strategy, lemmas=lemmas))
+        confirmed = self.confirm_with_cvc5(obligation, replace(strategy, lemmas=lemmas))
         style = strategy.style
         how = (style, strategy.split)
         known = CachedProof(
-            digest=hash_obligation_inputs(self.conditions, cell, lemmas, how),
+            digest=hash_obligation_inputs(self.conditions, obligation, lemmas, how),
             lemmas=lemmas,
             style=style,
             split=strategy.split,
@@ -890,10 +940,10 @@ class Prover:
             seconds=0.0,
             confirmed=(cvc5_version() or "") if confirmed else "",
         )
-        stable = self.count_successful_random_seeds(cell, replace(strategy, lemmas=lemmas))
-        self.export_smtlib(cell, replace(strategy, lemmas=lemmas))
+        stable = self.count_successful_random_seeds(obligation, replace(strategy, lemmas=lemmas))
+        self.export_smtlib(obligation, replace(strategy, lemmas=lemmas))
         return ObligationResult(
-            cell.name,
+            obligation.key,
             ProofStatus.PROVED,
             strategy.name,
             lemmas,
@@ -904,7 +954,9 @@ class Prover:
         )
 
     # ----------------------------------------------------------------- confirmation and export
-    def confirm_with_cvc5(self, cell: ProofObligation, strategy: ProofStrategy) -> bool | None:
+    def confirm_with_cvc5(
+        self, obligation: ProofObligation, strategy: ProofStrategy
+    ) -> bool | None:
         """Return whether cvc5 confirms the proof; None if confirmation was not requested.
 
         **Errors** InternalError when cvc5 contradicts Z3.
@@ -912,13 +964,13 @@ class Prover:
         if self.settings.solver == "z3":
             return None
         lowering = self.encoder_for_options(strategy.style)
-        problems, _ = self.build_smt_problems(lowering, cell, strategy)
-        if all(self.cvc5_finds_unsat(cell, problem, lowering) for problem in problems):
+        problems, _ = self.build_smt_problems(lowering, obligation, strategy)
+        if all(self.cvc5_finds_unsat(obligation, problem, lowering) for problem in problems):
             return True
-        return self.cvc5_proves_each_conjunct(cell, strategy)
+        return self.cvc5_proves_each_conjunct(obligation, strategy)
 
     def cvc5_finds_unsat(
-        self, cell: ProofObligation, problem: Problem, lowering: QueryEncoder
+        self, obligation: ProofObligation, problem: Problem, lowering: QueryEncoder
     ) -> bool:
         """Return whether cvc5, with any of its option sets, refutes a query that Z3 has refuted."""
         for options in CVC5_OPTION_SETS:
@@ -929,12 +981,14 @@ class Prover:
                 return True
             if reply.answer is SolverAnswer.SATISFIABLE:
                 raise InternalError(
-                    f"solvers disagree on {cell.name}: Z3 refutes what cvc5 finds satisfiable; "
-                    "--smtlib DIR writes the query"
+                    f"solvers disagree on {obligation.name}: Z3 refutes what cvc5 finds "
+                    "satisfiable; --smtlib DIR writes the query"
                 )
         return False
 
-    def cvc5_proves_each_conjunct(self, cell: ProofObligation, strategy: ProofStrategy) -> bool:
+    def cvc5_proves_each_conjunct(
+        self, obligation: ProofObligation, strategy: ProofStrategy
+    ) -> bool:
         """Return whether cvc5 proves the obligation from the same lemmas in another encoding, with
         one query for each conjunct of the property.
 
@@ -948,7 +1002,7 @@ class Prover:
                 solve_with_cvc5(
                     lowering.signature, problem, resources=CVC5_RESOURCES, options=options
                 )
-                for q in lowering.queries(cell, strategy.lemmas)
+                for q in lowering.queries(obligation, strategy.lemmas)
                 for part in conjuncts(q.goal)
                 for problem in [
                     self.assertions_with_opaque_subformulas(lowering, replace(q, goal=part), style)
@@ -966,7 +1020,7 @@ class Prover:
         return (abstract_shared_subformulas(problem, None) if style.closed else None) or problem
 
     def count_successful_random_seeds(
-        self, cell: ProofObligation, strategy: ProofStrategy
+        self, obligation: ProofObligation, strategy: ProofStrategy
     ) -> tuple[int, int] | None:
         """Return how many random seeds prove the obligation with this strategy at the full resource
         limit, and how many were tried."""
@@ -974,12 +1028,12 @@ class Prover:
             return None
         strategy = replace(strategy, resources=self.settings.resources)
         done = sum(
-            self.try_strategy(cell, strategy, seed).answer is SolverAnswer.UNSATISFIABLE
+            self.try_strategy(obligation, strategy, seed).answer is SolverAnswer.UNSATISFIABLE
             for seed in range(1, self.settings.seeds + 1)
         )
         return done, self.settings.seeds
 
-    def obligation_file_name(self, cell: ProofObligation) -> str:
+    def obligation_file_name(self, obligation: ProofObligation) -> str:
         """Return a file name that is unique to the obligation, even where file names ignore
         case."""
         conditions = self.conditions
@@ -988,27 +1042,29 @@ class Prover:
             *map(conditions.implied_invariant_obligation, conditions.invariants),
         )
         return unique_file_names([c.name for c in every], lambda x: re.sub("[/ ]", "-", x))[
-            cell.name
+            obligation.name
         ]
 
-    def export_smtlib(self, cell: ProofObligation, strategy: ProofStrategy) -> None:
+    def export_smtlib(self, obligation: ProofObligation, strategy: ProofStrategy) -> None:
         """Write the queries of an obligation as SMT-LIB files, if that was requested."""
         if self.settings.smtlib is None:
             return
         lowering = self.encoder_for_options(strategy.style)
-        problems, _ = self.build_smt_problems(lowering, cell, strategy)
-        self.write_smtlib_files(cell, strategy.lemmas, map(lowering.signature.to_smtlib, problems))
+        problems, _ = self.build_smt_problems(lowering, obligation, strategy)
+        self.write_smtlib_files(
+            obligation, strategy.lemmas, map(lowering.signature.to_smtlib, problems)
+        )
 
     def write_smtlib_files(
-        self, cell: ProofObligation, lemmas: Sequence[str], queries: Iterable[str]
+        self, obligation: ProofObligation, lemmas: Sequence[str], queries: Iterable[str]
     ) -> None:
         if self.settings.smtlib is None:
             return
         self.settings.smtlib.mkdir(parents=True, exist_ok=True)
         for number, text in enumerate(queries):
-            name = self.obligation_file_name(cell) + (f"-{number}" if number else "")
+            name = self.obligation_file_name(obligation) + (f"-{number}" if number else "")
             head = [
-                f"; {cell.name}, of {self.conditions.proof.protocol.__name__}",
+                f"; {obligation.name}, of {self.conditions.proof.protocol.__name__}",
                 f"; lemmas: {', '.join(lemmas) or 'none'}; expected: unsat",
                 "(set-info :smt-lib-version 2.6)",
                 "(set-info :status unsat)",

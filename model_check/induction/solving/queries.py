@@ -29,6 +29,7 @@ from ...ir.sorts import SeqSort, SubsetSort
 from ...passes.abstract_records import RecordAbstraction
 from ..obligations.induction_rule import InductionStep, encode_induction_step
 from ..obligations.lemma_hints import encode_hints
+from ..obligations.names import is_primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = ["Query", "QueryEncoder", "has_counts", "is_trivially_preserved"]
@@ -67,13 +68,13 @@ class Query:
         return [replace(self, goal=t.conjunction(x)) for x in groups]
 
 
-def is_trivially_preserved(cell: ProofObligation) -> bool:
+def is_trivially_preserved(obligation: ProofObligation) -> bool:
     """Return whether the action preserves the invariant by writing no field that it reads."""
     return (
-        cell.part is ObligationKind.CONSECUTION
-        and cell.action is not None
-        and cell.goal is not None
-        and walk.fields_written(cell.action.body).isdisjoint(_fields_read(cell.goal))
+        obligation.part is ObligationKind.CONSECUTION
+        and obligation.action is not None
+        and obligation.goal is not None
+        and walk.fields_written(obligation.action.body).isdisjoint(_fields_read(obligation.goal))
     )
 
 
@@ -228,10 +229,10 @@ class QueryEncoder:
             )
         return self._hypotheses[name]
 
-    def induction_of(self, cell: ProofObligation) -> InductionStep | None:
+    def induction_of(self, obligation: ProofObligation) -> InductionStep | None:
         """Encode the rule by which an implication is proved, if it is one by induction."""
-        lemma = self.conditions.inductions.get(cell.property_name)
-        if lemma is None or cell.part is not ObligationKind.IMPLIED:
+        lemma = self.conditions.inductions.get(obligation.property_name)
+        if lemma is None or obligation.part is not ObligationKind.IMPLIED:
             return None
         return self._memoised(
             ("induction", lemma.name), encode_induction_step, self.evaluator, lemma, self.before
@@ -265,7 +266,9 @@ class QueryEncoder:
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 
-    def queries(self, cell: ProofObligation, lemmas: Iterable[str] | None = None) -> list[Query]:
+    def queries(
+        self, obligation: ProofObligation, lemmas: Iterable[str] | None = None
+    ) -> list[Query]:
         """Return the queries of an obligation, with ``lemmas`` (default: all invariants) as
         hypotheses.
 
@@ -274,47 +277,51 @@ class QueryEncoder:
         **Errors** Unsupported when the action or the property has no first-order form.
         """
         hypotheses: dict[str, Term] = {}
-        primed: list[str] = []
-        if self.conditions.may_assume_invariants(cell):
+        later: list[str] = []
+        if self.conditions.may_assume_invariants(obligation):
             names = list(self.conditions.invariants_by_name if lemmas is None else lemmas)
-            hypotheses = {
-                x: self.encode_pre_state_invariant(x) for x in names if not x.endswith("'")
-            }
-            primed = [x for x in names if x.endswith("'")]
-        if cell.part is ObligationKind.DEFINED:
-            bare = self._memoised((cell.part, cell.name), self._definedness_queries, cell)
+            hypotheses = {x: self.encode_pre_state_invariant(x) for x in names if not is_primed(x)}
+            later = [x for x in names if is_primed(x)]
+        if obligation.part is ObligationKind.DEFINED:
+            bare = self._memoised(
+                (obligation.part, obligation.name), self._definedness_queries, obligation
+            )
             return [replace(q, hypotheses=hypotheses) for q in bare]
-        if cell.part is ObligationKind.IMPLIED:
-            assert cell.goal is not None
-            if (step := self.induction_of(cell)) is not None:
+        if obligation.part is ObligationKind.IMPLIED:
+            assert obligation.goal is not None
+            if (step := self.induction_of(obligation)) is not None:
                 facts = (*self.assumptions, step.hypothesis, step.order)
-                return [Query(cell.name, hypotheses, facts, step.claim)]
-            goal = self.encode_pre_state_invariant(cell.goal.name)
-            return [Query(cell.name, hypotheses, self.assumptions, goal)]
-        assert cell.action is not None
+                return [Query(obligation.name, hypotheses, facts, step.claim)]
+            goal = self.encode_pre_state_invariant(obligation.goal.name)
+            return [Query(obligation.name, hypotheses, self.assumptions, goal)]
+        assert obligation.action is not None
         made = []
-        for i, case in enumerate(self.action_cases(cell.action)):
-            goal = self._drop_unchanged_conjuncts(cell, self.goal_formula(cell, case))
+        for i, case in enumerate(self.action_cases(obligation.action)):
+            goal = self._drop_unchanged_conjuncts(obligation, self.goal_formula(obligation, case))
             if goal is t.TRUE:
                 continue
-            name = f"{cell.name} {strip_name_prefixes(case.label)}".strip()
+            name = f"{obligation.name} {strip_name_prefixes(case.label)}".strip()
             facts = (*case.facts, case.guard, *self.assumptions)
-            after = {x: self.encode_post_state_invariant(x[:-1], case) for x in primed}
+            after = {x: self.encode_post_state_invariant(unprimed(x), case) for x in later}
             made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))
         return made
 
-    def name_in_record(self, cell: ProofObligation, query: Query) -> str:
+    def name_in_record(self, obligation: ProofObligation, query: Query) -> str:
         """Return a name for a query that stays the same when other handlers are added."""
-        if cell.action is None or cell.part is ObligationKind.DEFINED:
+        if obligation.action is None or obligation.part is ObligationKind.DEFINED:
             return query.name
-        labels = [x.label for x in self.action_cases(cell.action)]
+        labels = [x.label for x in self.action_cases(obligation.action)]
         earlier = labels[: query.case].count(labels[query.case])
         return f"{query.name} ({earlier + 1})" if earlier else query.name
 
-    def goal_formula(self, cell: ProofObligation, case: SymbolicActionResult) -> Term:
+    def goal_formula(self, obligation: ProofObligation, case: SymbolicActionResult) -> Term:
         """Encode the whole property of an obligation, after one case of its action."""
         return self._memoised(
-            (cell.part, cell.name, id(case)), self._encode_goal, cell, cell.goal, case
+            (obligation.part, obligation.name, id(case)),
+            self._encode_goal,
+            obligation,
+            obligation.goal,
+            case,
         )
 
     def encode_post_state_invariant(self, name: str, case: SymbolicActionResult) -> Term:
@@ -330,10 +337,10 @@ class QueryEncoder:
         )
 
     def _encode_goal(
-        self, cell: ProofObligation, goal: n.Property, case: SymbolicActionResult
+        self, obligation: ProofObligation, goal: n.Property, case: SymbolicActionResult
     ) -> Term:
         """Encode the property after the step. A step invariant must also be well defined."""
-        if cell.part is not ObligationKind.STEP:
+        if obligation.part is not ObligationKind.STEP:
             return self.evaluator.evaluate_formula(
                 self.seal(goal).value,
                 SymbolicEnvironment({}, case.fields),
@@ -349,21 +356,21 @@ class QueryEncoder:
         )
         return t.conjunction(obligations), held
 
-    def _drop_unchanged_conjuncts(self, cell: ProofObligation, goal: Term) -> Term:
+    def _drop_unchanged_conjuncts(self, obligation: ProofObligation, goal: Term) -> Term:
         """Drop the conjuncts of an invariant that are syntactically the same in the pre-state, and
         so need no solver."""
         if (
-            cell.part is not ObligationKind.CONSECUTION
-            or cell.property_name not in self.conditions.invariants_by_name
+            obligation.part is not ObligationKind.CONSECUTION
+            or obligation.property_name not in self.conditions.invariants_by_name
         ):
             return goal
-        before = self._parts.get(cell.property_name)
+        before = self._parts.get(obligation.property_name)
         if before is None:
             before = {
                 t.alpha_normalise(f)
-                for f in t.conjuncts(self.encode_pre_state_invariant(cell.property_name))
+                for f in t.conjuncts(self.encode_pre_state_invariant(obligation.property_name))
             }
-            self._parts[cell.property_name] = before
+            self._parts[obligation.property_name] = before
         return t.conjunction(f for f in t.conjuncts(goal) if t.alpha_normalise(f) not in before)
 
     def omits_relevant_axioms(self, problem: Iterable[tuple[str, Term]]) -> bool:
@@ -376,10 +383,10 @@ class QueryEncoder:
             not self.signature.unsaid.isdisjoint(t.function_symbols_in(f)) for _, f in problem
         )
 
-    def _definedness_queries(self, cell: ProofObligation) -> list[Query]:
+    def _definedness_queries(self, obligation: ProofObligation) -> list[Query]:
         facts = list(self.assumptions)
-        if cell.action is not None:
-            action = cell.action
+        if obligation.action is not None:
+            action = obligation.action
             if self.conditions.excludes_errors:  # prove the very formulas that are assumed
                 self.action_cases(action)
                 found, obligations = self._assumed[id(action)]
@@ -388,17 +395,17 @@ class QueryEncoder:
                     lambda: execute_symbolically(self.evaluator, self.seal(action), self.before)
                 )
             facts += [f for case in found for f in case.facts]
-            self.cases_of_definedness[cell.name] = found
+            self.cases_of_definedness[obligation.name] = found
         else:
-            assert cell.goal is not None
-            body = self.seal(cell.goal).value
+            assert obligation.goal is not None
+            body = self.seal(obligation.goal).value
             _, obligations = self._collect_definedness_conditions(
                 lambda: self.evaluator.evaluate_formula(body, SymbolicEnvironment({}, self.before))
             )
         goal = t.conjunction(obligations)
         if goal is t.TRUE:
             return []
-        return [Query(cell.name, {}, tuple(facts), goal)]
+        return [Query(obligation.name, {}, tuple(facts), goal)]
 
     def _collect_definedness_conditions(self, run: Callable[[], R]) -> tuple[R, list[Term]]:
         """Call ``run``, and return its result with the conditions under which it raises no

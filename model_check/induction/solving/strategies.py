@@ -210,18 +210,18 @@ def strategies_by_reads(
         yield ProofStrategy(hint.name + said, hint.lemmas, style, max(1, most), split)
 
 
-def assumes_own_invariant(cell: ProofObligation) -> bool:
+def assumes_own_invariant(obligation: ProofObligation) -> bool:
     """Return whether an obligation has its own property as a hypothesis."""
-    return cell.part is ObligationKind.CONSECUTION or (
-        cell.part is ObligationKind.DEFINED and cell.action is None
+    return obligation.part is ObligationKind.CONSECUTION or (
+        obligation.part is ObligationKind.DEFINED and obligation.action is None
     )
 
 
 def guess_lemma_sets(
-    conditions: VerificationConditions, cell: ProofObligation, own: tuple[str, ...]
+    conditions: VerificationConditions, obligation: ProofObligation, own: tuple[str, ...]
 ) -> Mapping[str, list[str]]:
     """Return heuristic sets of lemmas: none, those over the same fields, and all."""
-    fields = fields_accessed_by_obligation(cell)
+    fields = fields_accessed_by_obligation(obligation)
     near = [
         x for x, p in conditions.invariants_by_name.items() if walk.fields_read(p.body) <= fields
     ]
@@ -232,11 +232,13 @@ def guess_lemma_sets(
     }
 
 
-def fields_accessed_by_obligation(cell: ProofObligation) -> set[str]:
+def fields_accessed_by_obligation(obligation: ProofObligation) -> set[str]:
     """Return the fields that the property reads, and those that the action reads or writes."""
     found: set[str] = set()
-    if cell.action is not None:
-        found |= walk.fields_read(cell.action.body) | walk.fields_written(cell.action.body)
-    if cell.goal is not None:
-        found |= walk.fields_read(cell.goal.body)
+    if obligation.action is not None:
+        found |= walk.fields_read(obligation.action.body) | walk.fields_written(
+            obligation.action.body
+        )
+    if obligation.goal is not None:
+        found |= walk.fields_read(obligation.goal.body)
     return found

@@ -5,10 +5,11 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Sequence
 
+from ...induction.obligations.names import IN_ANY_STATE
 from ...induction.obligations.proof_obligations import ObligationKind, VerificationConditions
 from ...induction.solving.handler_answers import Answer, Obstacle
 from ...induction.solving.prover import ObligationResult
-from .lemma_table import ANY_STATE, NOT_IMPLIED, LemmaRow, explain_lemma
+from .lemma_table import NOT_IMPLIED, LemmaRow, explain_lemma
 
 __all__ = ["EarlyAnswers"]
 
@@ -29,7 +30,7 @@ class EarlyAnswers:
     def add(self, conditions: VerificationConditions, result: ObligationResult) -> None:
         if result.status.holds:
             self._holding.add(result.name)
-        name = result.name.partition("/")[2]
+        name = result.key.claim
         if name not in self._answered and (lines := self._describe(conditions, name, result)):
             self._answered.add(name)
             self._waiting += lines
@@ -47,7 +48,7 @@ class EarlyAnswers:
                 for x in conditions.obligations
                 if x.property_name == name and x.part is not ObligationKind.DEFINED
             )
-            is_done = result.name == f"{ANY_STATE}/{name}" or self._holding.issuperset(steps)
+            is_done = result.name == f"{IN_ANY_STATE}/{name}" or self._holding.issuperset(steps)
             is_own = name in conditions.justifications
             return [f"  {name} holds, if the other lemmas do"] if is_own and is_done else []
         final = (
@@ -59,7 +60,7 @@ class EarlyAnswers:
         if (failure := next(final, None)) is None:
             return []
         lines = [f"  {name} is {failure.answer.value} for {failure.handler}"]
-        if failure.handler == ANY_STATE and failure.answer is Answer.NOT_INDUCTIVE:
+        if failure.handler == IN_ANY_STATE and failure.answer is Answer.NOT_INDUCTIVE:
             lines = [f"  {name} is {NOT_IMPLIED}"]
         if not self._has_explained:
             claim, self._has_explained = conditions.invariants_by_name.get(name), True

@@ -17,6 +17,7 @@ from ...induction.inference.overrides import (
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof, with_overrides
 from ...induction.inference.switches import HAS_SWITCH, propose_switch_lemmas
+from ...induction.obligations.names import ObligationKey
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ...ir import nodes as n
@@ -40,8 +41,8 @@ def adapt_to_new_quorums(
         tests = quorum_tests_of(start.proof.protocol, start.proof.of, old)
         conditions = generate_obligations(start.proof)
         lemmas = [x for x in tests if x in conditions.invariants_by_name]
-        result = prove(start, [f"{action}/{x}" for x in lemmas]) if lemmas else None
-        broken = [x.name.partition("/")[2] for x in result.unproved] if result else []
+        result = prove(start, [str(ObligationKey(action, x)) for x in lemmas]) if lemmas else None
+        broken = [x.key.claim for x in result.unproved] if result else []
         counted = {field for x in broken for field in tests.get(x, ())}
         (body,) = (a.body for a in conditions.spec.actions if a.name == action)
         for e in walk.subexpressions(body):
@@ -71,9 +72,9 @@ def adapt_to_switches(
         alone = replace(start, proof=replace(start.proof, candidates=unused, lemmas={}, last=()))
         while names := {x.name for x in lemmas}:
             trial = with_overrides(alone, lemmas)
-            cells = generate_obligations(trial.proof).obligations
-            result = prove(trial, [x.name for x in cells if x.property_name in names])
-            failed = {x.name.partition("/")[2] for x in result.unproved}
+            obligations = generate_obligations(trial.proof).obligations
+            result = prove(trial, [x.name for x in obligations if x.property_name in names])
+            failed = {x.key.claim for x in result.unproved}
             if broken := result.witnesses.broken:
                 failed.update(broken.claims)
             if names.isdisjoint(failed):

@@ -11,11 +11,12 @@ from ...answers.ansi_colours import Colouriser
 from ...answers.phrases import pluralise
 from ...answers.terminal import width
 from ...answers.text_report import wrap_with_hanging_indent
+from ...induction.obligations.names import IN_ANY_STATE, ObligationKey, unprimed
 from ...induction.solving.handler_answers import Answer, HandlerAnswer, Obstacle, Quote
 from .prove import ProofResult
 
 __all__ = [
-    "ANY_STATE",
+    "IN_ANY_STATE",
     "NOT_IMPLIED",
     "LemmaRow",
     "advise_on_lemmas",
@@ -25,7 +26,6 @@ __all__ = [
     "tabulate_lemmas",
 ]
 
-ANY_STATE = "any state"
 NOT_IMPLIED = "not implied by the lemmas"
 MOST_ROWS, MOST_HANDLERS, MOST_TESTS = 8, 3, 4
 SEVERITY = {x: i for i, x in enumerate(Answer)}
@@ -62,18 +62,22 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
     for name in dict.fromkeys(
         (*conditions.invariant_order_indices, *places, conditions.definedness_label)
     ):
-        results = [x for x in p.results.values() if x.name.partition("/")[2] == name]
-        if (implied := p.results.get(f"{ANY_STATE}/{name}")) is not None and implied.status.holds:
+        results = [x for x in p.results.values() if x.key.claim == name]
+        if (
+            implied := p.results.get(str(ObligationKey.of_implication(name)))
+        ) is not None and implied.status.holds:
             results = [implied]
         handlers: list[HandlerAnswer] = []
         for x in results:
             whole = Answer.HOLDS if x.status.holds else Answer.UNDECIDED
-            handlers += x.handlers or [HandlerAnswer(x.name.partition("/")[0], whole)]
+            handlers += x.handlers or [HandlerAnswer(x.key.subject, whole)]
         if name == conditions.definedness_label:
             rows += _tabulate_loop_invariants(handlers)
             handlers = [x for x in handlers if _failing_loop_invariant(x) is None]
         if handlers:
-            steps = [x for x in handlers if x.handler != ANY_STATE and x.answer is not Answer.HOLDS]
+            steps = [
+                x for x in handlers if x.handler != IN_ANY_STATE and x.answer is not Answer.HOLDS
+            ]
             worst = max((x.answer for x in steps or handlers), key=SEVERITY.__getitem__)
             row = LemmaRow(
                 name=name,
@@ -81,7 +85,7 @@ def tabulate_lemmas(p: ProofResult) -> list[LemmaRow]:
                 answer=Answer.FALSE if broken and name in broken.claims else worst,
                 edited=name in p.edited,
                 handlers=handlers,
-                uses=sorted({y.removesuffix("'") for x in results for y in x.lemmas} - {name}),
+                uses=sorted({unprimed(y) for x in results for y in x.lemmas} - {name}),
             )
             rows.append(row)
     rows.sort(key=lambda x: all(map(_has_waited, x.failures)))
@@ -158,7 +162,7 @@ def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = Fals
         yield f"{handler} is not proved to have a result:"
     elif not is_refuted:
         yield f"{row.name} is neither proved nor refuted for {handler}:"
-    elif handler == ANY_STATE:
+    elif handler == IN_ANY_STATE:
         yield f"{row.name} is false in this state, where the lemmas that it may use hold:"
     elif handler == "init":
         yield f"{row.name} is false in this initial state:"

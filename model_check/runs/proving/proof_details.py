@@ -12,6 +12,7 @@ from ...answers.terminal import can_encode, wrap_comma_separated
 from ...answers.text_report import align_columns
 from ...backends.fol.solver import cvc5_version, z3_version
 from ...induction.lemma_minimisation import MinimalProof
+from ...induction.obligations.names import IN_ANY_STATE
 from ...induction.solving.prover import ObligationResult, ProofStatus
 from .prove import ProofResult
 
@@ -53,14 +54,14 @@ def format_obligation_matrix(p: ProofResult, paint: Colouriser) -> Iterator[str]
     actions: dict[str, None] = {}
     defined = p.conditions.definedness_label
     steps = {c.action_label for c in p.conditions.obligations if c.action is not None}
-    for name, r in p.results.items():
-        row, _, claim = name.partition("/")
+    for r in p.results.values():
+        row, claim = r.key
         if row not in steps:
-            row, claim = "any state", (row.removeprefix("claim ") if claim == defined else claim)
+            row, claim = IN_ANY_STATE, (row.removeprefix("claim ") if claim == defined else claim)
         actions[row] = None
         rows.setdefault(claim, {})[row] = r.status
-    order = [a for a in actions if a != "any state"]
-    order += ["any state"] if "any state" in actions else []
+    order = [a for a in actions if a != IN_ANY_STATE]
+    order += [IN_ANY_STATE] if IN_ANY_STATE in actions else []
     letters = [chr(ord("a") + i) if i < 26 else chr(ord("A") + i - 26) for i in range(len(order))]
     size = max(map(len, rows))
     lemmas = [x for x in rows if x not in p.conditions.goals and x != defined]

@@ -309,7 +309,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         target += f"::{(found.proof.of if answer.inference else found.proof.protocol).__name__}"
     prove = f"ballotproof prove {quote_word(target)}"
     asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
-    premises = [p.conditions.premises.get(r.name.partition("/")[2]) for r in asked]
+    premises = [p.conditions.premises.get(r.key.claim) for r in asked]
     if p.run is not None or p.code_conditions:
         yield "  next: correct the code, and run this again"
     elif answer.code is ExitCode.INTERRUPTED and (

@@ -16,6 +16,7 @@ from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol, methods_of
 from ...answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ...discovery.model_overrides import Overrides, parse_network, refuse_faults_without_effect
+from ...induction.obligations.names import ObligationKey
 from ..options import Options
 from ..settings import apply_instance_options
 
@@ -97,5 +98,9 @@ def select_goals(proof: Proof, names: Sequence[str]) -> Proof:
 def _drop_hints_for(proof: Proof, goals: Sequence[str]) -> Proof:
     """Remove the solver hints for the premises of these goals, whose names start with theirs."""
     prefixes = tuple(f"{x}_" for x in goals)
-    kept = {k: v for k, v in proof.lemmas.items() if not k.rpartition("/")[2].startswith(prefixes)}
+    kept = {
+        k: v
+        for k, v in proof.lemmas.items()
+        if not ObligationKey.parse(k).claim.startswith(prefixes)
+    }
     return replace(proof, lemmas=kept)

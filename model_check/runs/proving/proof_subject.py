@@ -203,12 +203,14 @@ class ProofSubject:
     def obligations_without_first_order_form(self) -> list[str]:
         """Return the obligations that no lemma can help with, so that none is searched for."""
         encoder, found = self._encode_given(), []
-        for cell in self.given.conditions.obligations:
-            if cell.property_name not in self.given.optional and not is_trivially_preserved(cell):
+        for obligation in self.given.conditions.obligations:
+            if obligation.property_name not in self.given.optional and not is_trivially_preserved(
+                obligation
+            ):
                 try:
-                    encoder.queries(cell, ())
+                    encoder.queries(obligation, ())
                 except Unsupported:
-                    found.append(cell.name)
+                    found.append(obligation.name)
         return found
 
     def prove_some(self, start: StartingProof, selection: Sequence[str]) -> ProofResult:

@@ -28,6 +28,7 @@ from ...induction.bounded.cores import OnDemand
 from ...induction.code_conditions import CodeCondition
 from ...induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
 from ...induction.obligations.inherited_invariants import mark_inherited_invariants
+from ...induction.obligations.names import unprimed
 from ...induction.obligations.proof_obligations import (
     ProofObligation,
     VerificationConditions,
@@ -117,13 +118,12 @@ class ProofResult:
         """The invariants that the goals depend on, as far as the solver reported its lemmas."""
         by_claim: dict[str, set[str]] = {}
         always: set[str] = set()
-        for name, r in self.results.items():
-            _, _, column = name.partition("/")
-            lemmas = [x.removesuffix("'") for x in r.lemmas]
-            if column == self.conditions.definedness_label:
+        for r in self.results.values():
+            lemmas = [unprimed(x) for x in r.lemmas]
+            if r.key.claim == self.conditions.definedness_label:
                 always.update(lemmas)
             else:
-                by_claim.setdefault(column, set()).update(lemmas)
+                by_claim.setdefault(r.key.claim, set()).update(lemmas)
         found: set[str] = set()
         work = [*self.conditions.goals, *always]
         while work:
@@ -196,11 +196,11 @@ class ProofAttempt:
         """Return the result so far: an obligation without one of its own is open."""
         conditions = self.conditions or _all_obligations(proof)
         results = {}
-        for cell in conditions.select_obligations(selection):
-            unknown = ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=reason)
-            if is_trivially_preserved(cell):
-                unknown = ObligationResult(cell.name, ProofStatus.UNCHANGED)
-            results[cell.name] = self.results.get(cell.name, unknown)
+        for obligation in conditions.select_obligations(selection):
+            unknown = ObligationResult(obligation.key, ProofStatus.UNKNOWN, reason=reason)
+            if is_trivially_preserved(obligation):
+                unknown = ObligationResult(obligation.key, ProofStatus.UNCHANGED)
+            results[obligation.name] = self.results.get(obligation.name, unknown)
         unseen = NonVacuityEvidence(instances=tuple(m.name for m in proof.instances))
         return ProofResult(conditions, results, unseen, None, seconds, partial=True)
 
@@ -255,7 +255,7 @@ def prove(
         return made, made.select_obligations(selection)
 
     # A user's tests may print or write, so they run once and in this process.
-    conditions, cells = run_contract_tests_beside(
+    conditions, obligations = run_contract_tests_beside(
         proof, read, settings.jobs if is_core else 1, cache=cache and is_core
     )
     compared = EarlierComparisons(conditions, enabled=cache) if is_core else None
@@ -286,7 +286,7 @@ def prove(
     if closed:
         store.add_proofs(closed)
         memory |= {name: [x, *memory.get(name, ())] for name, x in closed.items()}
-    wanted = {c.name for c in cells}
+    wanted = {c.name for c in obligations}
 
     def record_result(result: ObligationResult) -> None:
         attempt.results[result.name] = result
@@ -294,7 +294,7 @@ def prove(
             announce(conditions, result)
         wanted.discard(result.name)  # implications are reported too, but not counted
         if report is not None:
-            report(len(cells) - len(wanted), len(cells), result.name)
+            report(len(obligations) - len(wanted), len(obligations), result.name)
 
     own = read_own_record(proof) if locks else None
     inherits = locks and (is_argument or settings.lock)
@@ -303,7 +303,7 @@ def prove(
     solved = Solved(Prover(conditions, settings), {}, Record())
     if not (found.broken or found.false):
         replayed = None if selection or least else solver.replay(conditions)
-        solved = replayed or solver.solve(conditions, cells, memory, is_refuted)
+        solved = replayed or solver.solve(conditions, obligations, memory, is_refuted)
         solved = solved._replace(results=inherited | solved.results)
     prover, results, conditions = solved.prover, solved.results, solved.prover.conditions
     styles = _list_styles(conditions, results.values())
@@ -331,7 +331,7 @@ def prove(
             validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
             validated = validated._replace(branches=branches)
         if is_closed or not is_argument:
-            solved_ones = _obligations_needing_solver(conditions, cells, results)
+            solved_ones = _obligations_needing_solver(conditions, obligations, results)
             fragment = _classify_logic_fragment(prover, solved_ones, results.values())
         if is_whole:
             earlier_checks.write(found, styles, validated, fragment)
@@ -361,7 +361,7 @@ def _search_instances(
     conditions: VerificationConditions, results: Mapping[str, ObligationResult], *, is_partial: bool
 ) -> NonVacuityEvidence:
     """Test a finished argument for vacuity. Of a draft, test the failing lemmas and the goals."""
-    failing = {x.name.partition("/")[2] for x in results.values() if not x.status.holds}
+    failing = {x.key.claim for x in results.values() if not x.status.holds}
     if not failing and not is_partial:
         return find_non_vacuity_witnesses(conditions)
     broken = find_breaking_run(conditions, {*failing, *conditions.goals}) if failing else None
@@ -376,11 +376,14 @@ def _results_for_inherited_invariants(
     if parent.code is not ExitCode.HOLDS:
         status = ProofStatus.UNKNOWN
         reason = f"it is inherited from `{parent.conditions.proof.name}`, which is not proved"
-    cells = (
+    obligations = (
         conditions.implied_invariant_obligation(conditions.invariants_by_name[x])
         for x in conditions.inherited
     )
-    return {cell.name: ObligationResult(cell.name, status, reason=reason) for cell in cells}
+    return {
+        obligation.name: ObligationResult(obligation.key, status, reason=reason)
+        for obligation in obligations
+    }
 
 
 def cross_check_encodings_with_python(
@@ -417,20 +420,20 @@ def cpu_time_s() -> float:
 
 def _obligations_needing_solver(
     conditions: VerificationConditions,
-    cells: Iterable[ProofObligation],
+    obligations: Iterable[ProofObligation],
     results: Mapping[str, ObligationResult],
 ) -> Iterable[ProofObligation]:
     """Yield the obligations that need a solver. An implied invariant yields its implication."""
-    for cell in cells:
-        status = results[cell.name].status if cell.name in results else None
-        if status is ProofStatus.IMPLIED and cell.goal is not None:
-            yield conditions.implied_invariant_obligation(cell.goal)
+    for obligation in obligations:
+        status = results[obligation.name].status if obligation.name in results else None
+        if status is ProofStatus.IMPLIED and obligation.goal is not None:
+            yield conditions.implied_invariant_obligation(obligation.goal)
         elif status is not ProofStatus.UNCHANGED:
-            yield cell
+            yield obligation
 
 
 def _classify_logic_fragment(
-    prover: Prover, cells: Iterable[ProofObligation], results: Iterable[ObligationResult]
+    prover: Prover, obligations: Iterable[ProofObligation], results: Iterable[ObligationResult]
 ) -> LogicFragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
@@ -444,10 +447,10 @@ def _classify_logic_fragment(
             lemmas = map(lowering.encode_pre_state_invariant, prover.conditions.invariants_by_name)
             if (found := classify_logic_fragment(lemmas)).circle:
                 return found
-        for cell in cells:
-            if is_trivially_preserved(cell):
+        for obligation in obligations:
+            if is_trivially_preserved(obligation):
                 continue
-            for q in lowering.queries(cell):
+            for q in lowering.queries(obligation):
                 formulas.update((f, None) for _, f in lowering.query_to_named_assertions(q))
     except Unsupported:
         return None

@@ -16,6 +16,7 @@ from ...induction.inference.compile_subclasses import protocol_types_by_name
 from ...induction.inference.lemma_source import LemmaSource
 from ...induction.inference.proof_source import LANGUAGE, ProofSource, import_lines
 from ...induction.inference.starting_proof import StartingProof
+from ...induction.obligations.names import ObligationKey
 from ...support.shell import quote_word
 
 __all__ = [
@@ -124,7 +125,7 @@ def _declare(source: ProofSource, method: re.Match[str]) -> str:
     known = methods_of(base.protocol, "invariant") if base else {}
     if base is None or name not in known:
         return "    @lemma\n"
-    in_one_state = base.lemmas.get(f"any state/{name}")
+    in_one_state = base.lemmas.get(str(ObligationKey.of_implication(name)))
     cited = [*re.findall(r"`(\w+)`", known[name].__doc__ or ""), *(in_one_state or ())]
     names = ", ".join(f'"{x}"' for x in dict.fromkeys(cited) if x in known and x != name)
     if in_one_state is not None:

@@ -103,8 +103,8 @@ def run(subject: ProofSubject, turn: Turn) -> Outcome:
         if not (result := subject.prove(source, subject.quick_prover_settings)).unproved:
             return _conclude(subject, source, result)
         proved = proved_hypotheses(result.conditions, result.results)
-        names = (x.name.partition("/") for x in reversed(result.unproved))
-        subject.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
+        first = {x.key.claim: x.key.subject for x in reversed(result.unproved)}
+        subject.unpreserved = dict(reversed(first.items()))
         open_ones = result.unproved
         is_nearly_proved = len(open_ones) <= max(FEW_OPEN, len(result.results) // 20)
     # A handler is a large step, whose hardest obligations need more than the quick pass.

@@ -21,6 +21,7 @@ from ...induction.argument.prover import ArgumentProver
 from ...induction.inference.overrides import Override, quorum_tests_of
 from ...induction.inference.proof_source import LANGUAGE, ProofSource
 from ...induction.inference.starting_proof import StartingProof, with_overrides
+from ...induction.obligations.names import ObligationKey
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ...induction.solving.queries import QueryEncoder
 from ...ir import nodes as n
@@ -53,7 +54,7 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
         actions = _list_counting_actions(conditions, sorts[0].base().__name__)
         tests = quorum_tests_of(start.proof.protocol, start.proof.of, sorts[0])
         lemmas = [x for x in tests if x in conditions.invariants_by_name]
-        if _are_proved(subject, start, [f"{x}/{y}" for x in actions for y in lemmas]):
+        if _are_proved(subject, start, [str(ObligationKey(x, y)) for x in actions for y in lemmas]):
             return NO_COUNT
         subject.begin_with(start := with_overrides(start, [_declare_majorities(sorts[0])]))
     source = ProofSource(_as_argument(start), dropped=tuple(subject.given.unused))

@@ -18,6 +18,7 @@ from ...induction.inference.lemma_source import LemmaSource
 from ...induction.inference.overrides import Override
 from ...induction.inference.proof_source import LANGUAGE, ProofSource
 from ...induction.inference.starting_proof import StartingProof, with_overrides
+from ...induction.obligations.names import unprimed
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ...induction.plumbing.candidates import Candidate, list_candidates
 from ...induction.plumbing.selection import PlumbingProver, Selection
@@ -148,8 +149,8 @@ def _list_support(selection: Selection, source: ProofSource) -> dict[str, tuple[
     support: dict[str, dict[str, None]] = {}
     known = {*source.start.proof.last, *selection.needed}
     for result in selection.results.values():
-        used = (x.removesuffix("'") for x in result.lemmas)
-        name = result.name.partition("/")[2]
+        used = (unprimed(x) for x in result.lemmas)
+        name = result.key.claim
         if name in known or hasattr(source.start.proof.of, name) or name == "defined":
             support.setdefault(name, {}).update((x, None) for x in used if x in known and x != name)
     return {name: (*x,) for name, x in support.items()}

@@ -548,7 +548,7 @@ def test_what_a_mutation_does_not_touch_need_not_be_asked() -> None:
     for m, (same, thorough) in zip(mine, claims, strict=True):
         assert (m.kind, m.place, m.what) == (same.kind, same.place, same.what)
         quick = fast.induction.check_mutant(m)
-        assert (quick.cell is None) == (thorough.outcome is P), m.what
+        assert (quick.obligation is None) == (thorough.outcome is P), m.what
 
 
 def test_steps_without_ghosts_or_old_messages_are_steps_of_the_protocol() -> None:

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from unittest.mock import Mock
 
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.induction.obligations.names import ObligationKey
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.plans.stage import Refuted, Turn
 from ballotproof.model_check.runs.proving.inference_result import InferenceResult
@@ -28,7 +29,7 @@ def proof_result(code, unproved=(), broken=None):
     return Mock(code=code, unproved=unproved, results={}, witnesses=Mock(broken=broken))
 
 
-OBLIGATION = Mock(model_sizes=())
+OBLIGATION = Mock(model_sizes=(), key=ObligationKey("step", "safe"))
 OBLIGATION.name = "step/safe"
 PROVED = proof_result(ExitCode.HOLDS)
 UNPROVED = proof_result(ExitCode.INCONCLUSIVE, [OBLIGATION])
