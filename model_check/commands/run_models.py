@@ -63,8 +63,8 @@ from ..explore.system import UnusedCodeWarning
 from ..runs.model_plans import ModelPlans, Search
 from ..runs.models import Method, ModelRun, is_shipped_model, options_of_search
 from ..runs.options import Options
-from ..runs.plans.check import STAGES, WRITTEN
 from ..runs.plans.judge import describe_stage
+from ..runs.plans.names import STAGES, WRITTEN
 from ..runs.plans.stage import Record
 from ..runs.settings import (
     apply_options_to_model,

@@ -23,8 +23,9 @@ from ..explore.system import UntestedChange
 from ..support.stage_status import CommandProgress, showing_stages
 from .models import ModelRun, is_shipped_model
 from .options import Options
-from .plans.check import CHECK, CONTRACT, MODELS_ONLY, SAMPLING, STAGES, USUAL_SHARE, WRITTEN
+from .plans.check import CHECK, MODELS_ONLY, USUAL_SHARE
 from .plans.judge import Inventory, Judgement, describe_stage, judge
+from .plans.names import CONTRACT, SAMPLING, STAGES, WRITTEN
 from .plans.runner import Runner
 from .plans.stage import CutShort, Established, NotApplicable, Passed, Record
 from .stages.written_models import WrittenModels
@@ -163,13 +164,12 @@ class ModelPlans:
 
         written = subject or WrittenModels(group)
         written.search = search
-        runner = Runner(
-            [x for x in CHECK if not (x.is_early and options.resume)] if subject else MODELS_ONLY,
-            written,
-            self.models.deadline,
-            on_start=begin,
-            on_end=end,
-        )
+        deadline = self.models.deadline
+        if subject is None:
+            runner = Runner(MODELS_ONLY, written, deadline, on_start=begin, on_end=end)
+        else:
+            plan = [x for x in CHECK if not (x.is_early and options.resume)]
+            runner = Runner(plan, subject, deadline, on_start=begin, on_end=end)
         if subject is not None:
             subject.give_short_turn = partial(self.models.give_short_turn, subject)
             subject.describe_stages = partial(_describe_stages, runner.records)

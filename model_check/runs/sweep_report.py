@@ -19,7 +19,7 @@ from ..support.shell import join_words
 from ..sweep.grid import GridPoint, InstanceGrid
 from ..sweep.portfolio import Portfolio
 from ..sweep.strategy import SearchAttempt
-from .sweep import SweepResult, command_line_for_instance
+from .sweep_subject import SweepResult, command_line_for_instance
 
 __all__ = ["format_sweep_report", "sweep_result_to_json"]
 

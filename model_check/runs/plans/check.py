@@ -7,14 +7,16 @@ The written models also get a short turn in the midst of the sampling, in case t
 
 from __future__ import annotations
 
-from ...answers.text_report import ModelResult
-from ...support.time_limit import Deadline
-from .stage import Refuted, Stage, in_file
+from typing import TYPE_CHECKING
 
-STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS, CONTRACT = (
-    "sampling", "recovery", "written models", "larger searches", "progress", "contract",
-)  # fmt: skip
-"""The stages that reports name; the last only for a protocol with a contract."""
+from ...support.time_limit import Deadline
+from . import stage_modules as stages
+from .names import CONTRACT, LARGER, PROGRESS, RECOVERY, SAMPLING, WRITTEN
+from .stage import Stage
+
+if TYPE_CHECKING:
+    from ..stages.written_models import WrittenModels
+    from ..variant_checks.subject import Subject
 
 USUAL_SHARE = {
     SAMPLING: 0.35,
@@ -30,32 +32,29 @@ LEAST_SHARED_S = 10.0
 """A shorter time limit goes to the written models first."""
 
 
-def refuted_by(result: ModelResult) -> Refuted:
-    """In ``check``, the value of a fault is a function that returns its result."""
-    return Refuted(result.code, lambda: result, result.summarise())
-
-
 def _take_half(deadline: Deadline) -> Deadline:
     left_s = deadline.left_s
     return deadline if left_s is None else Deadline(left_s / 2 if left_s >= LEAST_SHARED_S else 0)
 
 
-MODELS_ONLY = (Stage(WRITTEN, in_file("written_models"), grace_s=None, always=True),)
+MODELS_ONLY: tuple[Stage[WrittenModels], ...] = (
+    Stage(WRITTEN, lambda: stages.written_models.run, grace_s=None, always=True),
+)
 """For shipped protocols, TLA+, the lab, ``bound`` and ``simulate``."""
 
-CHECK = (
-    Stage(SAMPLING, in_file("sampling"), _take_half, is_early=True),
-    Stage("short turn", in_file("sampling", "report_short_turn"), grace_s=None),
-    Stage("other processes", in_file("ahead", "start"), is_optional=True),
-    Stage(RECOVERY, in_file("recovery"), _take_half, is_early=True),
-    Stage(CONTRACT, in_file("contract", "run_early"), _take_half, is_early=True),
-    Stage(PROGRESS, in_file("progress", "run_early"), _take_half, is_early=True),
+CHECK: tuple[Stage[Subject], ...] = (
+    Stage(SAMPLING, lambda: stages.sampling.run, _take_half, is_early=True),
+    Stage("short turn", lambda: stages.sampling.report_short_turn, grace_s=None),
+    Stage("other processes", lambda: stages.ahead.start, is_optional=True),
+    Stage(RECOVERY, lambda: stages.recovery.run, _take_half, is_early=True),
+    Stage(CONTRACT, lambda: stages.contract.run_early, _take_half, is_early=True),
+    Stage(PROGRESS, lambda: stages.progress.run_early, _take_half, is_early=True),
     *MODELS_ONLY,
-    Stage(SAMPLING, in_file("sampling")),
-    Stage("shortening", in_file("sampling", "shorten"), always=True, is_optional=True),
-    Stage(CONTRACT, in_file("contract")),
-    Stage(RECOVERY, in_file("recovery")),
-    Stage(LARGER, in_file("larger_searches")),
-    Stage(PROGRESS, in_file("progress")),
+    Stage(SAMPLING, lambda: stages.sampling.run),
+    Stage("shortening", lambda: stages.sampling.shorten, always=True, is_optional=True),
+    Stage(CONTRACT, lambda: stages.contract.run),
+    Stage(RECOVERY, lambda: stages.recovery.run),
+    Stage(LARGER, lambda: stages.larger_searches.run),
+    Stage(PROGRESS, lambda: stages.progress.run),
 )
 """For a user's node code, and a user's variant of a specification."""

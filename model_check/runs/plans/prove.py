@@ -2,52 +2,48 @@
 
 from __future__ import annotations
 
-from functools import partial
+from collections.abc import Callable
 
-from .stage import Stage, in_file
+from ..proving.proof_answer import Proving
+from ..proving.proof_subject import ProofSubject
+from . import stage_modules as stages
+from .names import AGAIN, ARGUMENT, CONTRACT, FROM_BASE, GIVEN, PROOF, THEOREM
+from .stage import PROOF_GRACE_S, Outcome, Stage, Turn
 
-GRACE_S = 0.3
-"""A stage that has not stopped by itself this long after the deadline is interrupted."""
-
-GIVEN, AGAIN = "trying the given lemmas", "trying the given lemmas again"
-THEOREM, ARGUMENT = "applying the theorem of logs", "choosing an argument"
-MAJORITIES = "trying the base's lemmas for majorities"
-
-_stage = partial(Stage, grace_s=GRACE_S)
-
-PROOF, CONTRACT = "proof", "contract"
-PROVE = (
-    Stage(PROOF, in_file("proof"), grace_s=None),
-    Stage(CONTRACT, in_file("contract_proof"), grace_s=None),
-    Stage("vacuity", in_file("proof", "look_for_vacuity"), grace_s=None, always=True),
-    Stage("explanation", in_file("proof", "explain"), always=True, is_optional=True),
-    Stage("certificate", in_file("proof", "certify"), grace_s=None, always=True),
+PROVE: tuple[Stage[Proving], ...] = (
+    Stage(PROOF, lambda: stages.proof.run, grace_s=None),
+    Stage(CONTRACT, lambda: stages.contract_proof.run, grace_s=None),
+    Stage("vacuity", lambda: stages.proof.look_for_vacuity, grace_s=None, always=True),
+    Stage("explanation", lambda: stages.proof.explain, always=True, is_optional=True),
+    Stage("certificate", lambda: stages.proof.certify, grace_s=None, always=True),
 )
 """For every proof. Unless it is written, its first stage carries out ``FIND_PROOF``."""
 
+
+def _stage(
+    name: str, load: Callable[[], Callable[[ProofSubject, Turn], Outcome]]
+) -> Stage[ProofSubject]:
+    return Stage(name, load, grace_s=PROOF_GRACE_S)
+
+
 FIND_PROOF = (
-    _stage("checking the last proof", in_file("last_proof")),
-    _stage("reading the protocol", in_file("refusals", "refuse_unreadable_code")),
-    _stage("adapting the base's lemmas", in_file("given_lemmas", "adapt_quorums")),
-    _stage("looking for a bug", in_file("bug_search", "before_proof")),
-    _stage(MAJORITIES, in_file("majorities", "run_if_mixed")),
-    _stage("replaying the base's proof", in_file("base_record")),
-    _stage("starting from the base's lemmas", in_file("log_theorem", "start_from_base")),
-    _stage(MAJORITIES, in_file("majorities")),
-    _stage(THEOREM, in_file("log_theorem", "run_if_quicker")),
-    _stage("generating routine lemmas", in_file("plumbing")),
-    _stage(GIVEN, in_file("given_lemmas")),
-    _stage(AGAIN, in_file("given_lemmas", "retry_if_short")),
-    _stage(THEOREM, in_file("log_theorem")),
-    _stage(AGAIN, in_file("given_lemmas", "retry")),
-    _stage("looking for a deeper bug", in_file("bug_search", "before_inference")),
-    _stage(ARGUMENT, in_file("log_theorem", "announce_other_argument")),
-    _stage("inferring lemmas", in_file("inference")),
-    _stage(
-        "proving without inference",
-        in_file("refusals", "prove_without_inference"),
-        always=True,
-        is_optional=True,
+    _stage("checking the last proof", lambda: stages.last_proof.run),
+    _stage("reading the protocol", lambda: stages.refusals.refuse_unreadable_code),
+    _stage("adapting the base's lemmas", lambda: stages.given_lemmas.adapt_quorums),
+    _stage("looking for a bug", lambda: stages.bug_search.before_proof),
+    _stage("trying the base's lemmas for majorities", lambda: stages.majorities.run),
+    _stage("replaying the base's proof", lambda: stages.base_record.run),
+    _stage(FROM_BASE, lambda: stages.log_theorem.start_from_base),
+    _stage(THEOREM, lambda: stages.log_theorem.run),
+    _stage("generating routine lemmas", lambda: stages.plumbing.run),
+    _stage(GIVEN, lambda: stages.given_lemmas.run),
+    _stage(AGAIN, lambda: stages.given_lemmas.retry),
+    _stage("looking for a deeper bug", lambda: stages.bug_search.before_inference),
+    _stage(ARGUMENT, lambda: stages.log_theorem.announce_other_argument),
+    _stage("inferring lemmas", lambda: stages.inference.run),
+    _stage("proving without inference", lambda: stages.refusals.prove_without_inference)._replace(
+        always=True, is_optional=True
     ),
 )
-"""For a protocol without a written proof. The first stage with a verdict ends the plan."""
+"""For a protocol without a written proof. The first stage with a verdict ends the plan. Those for
+majorities and for the theorem postpone themselves if a later one is likely to be quicker."""

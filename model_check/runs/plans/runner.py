@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
+from typing import Any, TypeVar
 
 from ....spec.lang.errors import InternalError, SpecError, Unsupported, UsageError
 from ...support.cut_short import note_search_cut_short
@@ -17,11 +18,14 @@ from .stage import (
     NotApplicable,
     Open,
     Outcome,
+    Postponed,
     Record,
     Refuted,
     Stage,
     Turn,
 )
+
+S = TypeVar("S")
 
 
 class Runner:
@@ -33,8 +37,8 @@ class Runner:
 
     def __init__(
         self,
-        plan: Sequence[Stage],
-        subject: object,
+        plan: Sequence[Stage[S]],
+        subject: S,
         deadline: Deadline,
         *,
         ends_at_proof: bool = False,
@@ -44,7 +48,8 @@ class Runner:
         self.records: list[Record] = []
         self._covered_early: dict[str, list[str]] = {}
         """What the first row of a stage had checked when it was cut short."""
-        self._waiting, self._subject, self._deadline = deque(plan), subject, deadline
+        self._waiting: deque[Stage[Any]] = deque(plan)
+        self._subject, self._deadline = subject, deadline
         self._ends_at_proof, self._on_start, self._on_end = ends_at_proof, on_start, on_end
 
     @property
@@ -75,6 +80,9 @@ class Runner:
             for record in self._take_turn(stage):
                 self.records.append(record)
                 self._on_end(record)
+            if isinstance(outcome := self.outcomes.get(stage.name), Postponed):
+                later = [x.name for x in self._waiting].index(outcome.until)
+                self._waiting.insert(later + 1, stage)
 
     def interrupt(self) -> None:
         """End a paused plan as Ctrl-C does."""
@@ -88,7 +96,7 @@ class Runner:
             if isinstance(record.outcome, Crashed):
                 raise record.outcome.error
 
-    def _why_not_run(self, stage: Stage) -> str:
+    def _why_not_run(self, stage: Stage[Any]) -> str:
         outcomes = [x.outcome for x in self.records]
         if self.is_interrupted:
             return "it was interrupted"
@@ -105,7 +113,7 @@ class Runner:
                 return outcome.reason
         return ""
 
-    def _skip(self, stage: Stage, reason: str) -> Record:
+    def _skip(self, stage: Stage[Any], reason: str) -> Record:
         """If the verdict stays open, the work of an earlier row is the best evidence there is."""
         is_open = any(isinstance(x.outcome, Open) and x.outcome.is_final for x in self.records)
         is_refuted = any(isinstance(x.outcome, Refuted) for x in self.records)
@@ -113,7 +121,7 @@ class Runner:
             return Record(stage.name, CutShort(), tuple(covered))
         return Record(stage.name, NotApplicable(reason))
 
-    def _take_turn(self, stage: Stage) -> list[Record]:
+    def _take_turn(self, stage: Stage[Any]) -> list[Record]:
         turn, start_s = Turn(stage.budget(self._deadline), self.outcomes), time.monotonic()
         outcome = self._call(stage, turn)
         if isinstance(outcome, Refuted):
@@ -132,16 +140,18 @@ class Runner:
             records.append(Record(stage.name, outcome))
         return records
 
-    def _call(self, stage: Stage, turn: Turn) -> Outcome:
-        run: Callable[[object, Turn], object] = stage.run  # a stage may forget to return
+    def _call(self, stage: Stage[Any], turn: Turn) -> Outcome:
+        def run() -> object:  # a stage may forget to return
+            return stage.load()(self._subject, turn)
+
         try:
             self._on_start(stage.name)
             if stage.grace_s is None:
-                outcome = run(self._subject, turn)
+                outcome = run()
             else:
                 with turn.deadline.enforce(stage.grace_s), polling(turn.deadline):
                     poll_deadline()
-                    outcome = run(self._subject, turn)
+                    outcome = run()
         except TimeoutError:
             return CutShort(value=turn.draft)
         except KeyboardInterrupt:

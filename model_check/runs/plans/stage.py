@@ -7,15 +7,20 @@ It has to return an outcome, since nothing counts as passed by default.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from importlib import import_module
-from typing import Any, NamedTuple
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from ....spec.lang.classes import dataclass
+from ...answers.text_report import ModelResult
 from ...answers.verdict import ExitCode
 from ...explore.system import UnusedCodeWarning
 from ...support.stage_status import report_interim_answer
 from ...support.supervision import tell_supervisor
 from ...support.time_limit import GRACE_S, Deadline
+
+Subject_contra = TypeVar("Subject_contra", contravariant=True)
+
+PROOF_GRACE_S = 0.3
+"""A stage of a proof that has not stopped by itself this long after the deadline is interrupted."""
 
 
 @dataclass(frozen=True)
@@ -80,6 +85,13 @@ class NotApplicable:
 
 
 @dataclass(frozen=True)
+class Postponed(NotApplicable):
+    """For this subject, the stage has its turn after the later one that is called ``until``."""
+
+    until: str
+
+
+@dataclass(frozen=True)
 class CannotRun:
     """The file asks for the stage or inherits it, but has something that the stage cannot run."""
 
@@ -105,6 +117,11 @@ def conclude(code: ExitCode, value: object, reason: str) -> Outcome:
     if code in (ExitCode.INCONCLUSIVE, ExitCode.LIMIT):
         return Open(reason, value, code, is_final=True)
     return CutShort(True, value) if code is ExitCode.INTERRUPTED else Refuted(code, value)
+
+
+def refuted_by(result: ModelResult) -> Refuted:
+    """In ``check``, the value of a fault is a function that returns its result."""
+    return Refuted(result.code, lambda: result, result.summarise())
 
 
 class Record(NamedTuple):
@@ -142,11 +159,12 @@ class Turn:
         return outcome
 
 
-class Stage(NamedTuple):
+class Stage(NamedTuple, Generic[Subject_contra]):
     """A row of a plan. A stage may have a second row, which runs if the first did not apply."""
 
     name: str
-    run: Callable[[Any, Turn], Outcome]
+    load: Callable[[], Callable[[Subject_contra, Turn], Outcome]]
+    """Returns the function of the stage, whose module is imported only when its turn comes."""
     budget: Callable[[Deadline], Deadline] = lambda deadline: deadline
     """Gives the stage its part of the command's time."""
     grace_s: float | None = GRACE_S
@@ -157,14 +175,3 @@ class Stage(NamedTuple):
     """Whether the stage also runs when an earlier one has decided the verdict."""
     is_optional: bool = False
     """Whether it only improves the report, so that the verdict is whole without it."""
-
-
-def in_file(module: str, function: str = "run") -> Callable[[Any, Turn], Outcome]:
-    """Name the function of a stage in ``runs/stages``. It is loaded when its turn comes."""
-
-    def run(subject: object, turn: Turn) -> Outcome:
-        stage = getattr(import_module(f"..stages.{module}", __package__), function)
-        outcome: Outcome = stage(subject, turn)
-        return outcome
-
-    return run

@@ -17,7 +17,8 @@ from ...induction.solving.prover import (
     ProverSettings,
 )
 from ...support.time_limit import Deadline
-from ..plans.prove import ARGUMENT, FIND_PROOF, GRACE_S, THEOREM
+from ..plans.names import ARGUMENT, THEOREM
+from ..plans.prove import FIND_PROOF
 from ..plans.runner import Runner
 from ..plans.stage import (
     CannotRun,
@@ -34,7 +35,6 @@ from .prove import cpu_time_s
 
 __all__ = [
     "DEFAULT_SECONDS",
-    "GRACE_S",
     "QUERY_RESOURCES",
     "InferenceResult",
     "UnresolvedCti",

@@ -14,7 +14,7 @@ from ...answers.text_report import format_warning
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...induction.solving.prover import ProofStatus
-from ..plans.prove import CONTRACT
+from ..plans.names import CONTRACT
 from .inference_report import format_inference
 from .proof_details import (
     format_obligation_details,

@@ -126,14 +126,15 @@ class Effort(NamedTuple):
 
 
 class ProofSubject:
-    """A protocol that is to be proved. ``last`` is the prover's latest result for a whole proof."""
+    """A protocol that is to be proved."""
 
     def __init__(
         self, start: StartingProof, settings: ProverSettings, effort: Effort, status: Status
     ) -> None:
         self.settings, self.effort, self.status = settings, effort, status
         self.start, self.given = start, read_given_lemmas(start, ())
-        self.last: tuple[ProofSource, ProofResult] | None = None
+        self.open_draft: tuple[ProofSource, ProofResult] | None = None
+        """The latest draft, if it has open obligations. The loop of :mod:`.drafts` keeps it."""
         self._encoder: QueryEncoder | None = None
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
@@ -150,7 +151,7 @@ class ProofSubject:
     def begin_with(self, start: StartingProof, false: Sequence[str] = ()) -> None:
         """Take the lemmas from another proof, or leave out further ones that are ``false``."""
         self.given = read_given_lemmas(start, [*self.given.false, *false])
-        self.start, self.last = start, None
+        self.start, self.open_draft = start, None
 
     @property
     def is_node_code(self) -> bool:
@@ -214,11 +215,15 @@ class ProofSubject:
         return found
 
     def prove_some(self, start: StartingProof, selection: Sequence[str]) -> ProofResult:
-        whole = self.last
-        try:
-            return self.prove(ProofSource(start), self.quick_prover_settings, selection)
-        finally:
-            self.last = whole  # a part must never be the answer
+        return self.prove_part(ProofSource(start), self.quick_prover_settings, selection)
+
+    def prove_part(
+        self, source: ProofSource, settings: ProverSettings, selection: Sequence[str]
+    ) -> ProofResult:
+        """Try some obligations, which is never the answer. **Errors** TimeoutError."""
+        if (result := self.prove(source, settings, selection)).unproved:
+            self.begin_phase("proving")
+        return result
 
     def prove(
         self,
@@ -228,21 +233,8 @@ class ProofSubject:
         is_refuted: Callable[[Sequence[str]], bool] | None = None,
         closed: Mapping[str, CachedProof] | None = None,
     ) -> ProofResult:
-        """Make an attempt whose result is reported, unless a later one replaces it."""
-        result = self.attempt(source, settings, selection, is_refuted, closed)
-        self.last = source, result
-        if result.unproved and time.monotonic() >= (settings.deadline_s or 0):
-            raise TimeoutError
-        return result
+        """Run the prover. A stage does not call this, but yields a :class:`.drafts.Draft`."""
 
-    def attempt(
-        self,
-        source: ProofSource,
-        settings: ProverSettings,
-        selection: Sequence[str] = (),
-        is_refuted: Callable[[Sequence[str]], bool] | None = None,
-        closed: Mapping[str, CachedProof] | None = None,
-    ) -> ProofResult:
         def report(done: int, of: int, name: str) -> None:
             self.status.report(f"proving {done} of {of}: {name}")
 
@@ -266,7 +258,7 @@ class ProofSubject:
         models on the networks that it does not cover have been searched."""
         scope, others = made.result.scope, self.start.models_on_other_networks
         if others and scope is not None and (scope.absences or scope.network):
-            self.last = None
+            self.open_draft = None
             if violation := self.refuter.model_check(others):
                 return self.refute(violation)
         return conclude(made.code, made, made.reason or "an obligation is open")
@@ -287,9 +279,9 @@ class ProofSubject:
         return self.build_inference_result(source, self.build_empty_proof_result(found))
 
     def build_incomplete_result(self, reason: str) -> InferenceResult:
-        """Return the prover's last result if that is open, and otherwise an empty one."""
-        if self.last is not None and self.last[1].unproved and not self.last[1].witnesses.broken:
-            return self.build_inference_result(*self.last, reason)
+        """Return the result of the open draft, or an empty one."""
+        if self.open_draft is not None:
+            return self.build_inference_result(*self.open_draft, reason)
         source = ProofSource(self.start, dropped=self.given.false)
         found = NonVacuityEvidence(instances=tuple(m.name for m in self.start.proof.instances))
         return self.build_inference_result(source, self.build_empty_proof_result(found), reason)

@@ -14,7 +14,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import is_cluster, roles_of
 from ....spec.lang.proof import Proof
@@ -22,9 +21,7 @@ from ....spec.lang.reflection_cache import caching_reflection
 from ....spec.lang.restriction import contracts_of
 from ...answers.progress import Progress
 from ...answers.verdict import ExitCode, TimeLimitError
-from ...discovery.companions import companions_of
 from ...discovery.discover import FoundProof
-from ...explore.system import UnusedCodeWarning
 from ...induction.bounded.smallest_cti import find_smallest_cti
 from ...induction.candidate_model import CandidateModel, find_candidate_model
 from ...induction.inference.concepts import authors_lemmas
@@ -39,16 +36,18 @@ from ...validation.disagreement import Disagreement
 from ..inventory.coverage import take_inventory
 from ..options import Options
 from ..plans.judge import judge
-from ..plans.prove import PROOF, PROVE
+from ..plans.names import PROOF
+from ..plans.prove import PROVE
 from ..plans.runner import Runner
-from ..plans.stage import CutShort, Record
+from ..plans.stage import PROOF_GRACE_S, CutShort
 from ..settings import effort_from_options
 from .certify import Certifier
 from .core_failures import format_core_run
 from .core_search import CoreSearch, is_shipped_core
 from .early_answers import EarlyAnswers
-from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
+from .infer import QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
 from .open_obligations import find_cti_in_tiny_instance
+from .proof_answer import ProofAnswer, Proving, has_core_search
 from .prove import ProofAttempt, ProofResult, prove
 from .refutation import refute_written_proof
 
@@ -58,36 +57,6 @@ MOST_LOADING_SHARE = 0.2
 """Loading takes at most this share from a time limit, so that a short one leaves some time."""
 CTI_SEARCH_S = 10.0
 """A failed proof waits at most this long for a counterexample to induction."""
-
-
-@dataclass(frozen=True)
-class ProofAnswer:
-    """The answer for one proof. ``code`` is worse than that of ``result`` after Ctrl-C, a failed
-    certification, or a warning under ``--strict``. ``cti`` shows why an obligation is open."""
-
-    found: FoundProof
-    result: ProofResult
-    code: ExitCode
-    warnings: tuple[UnusedCodeWarning, ...] = ()
-    inference: InferenceResult | None = None
-    cti: UnresolvedCti | None = None
-    timed_out: bool = False
-    searched: tuple[str, ...] = ()
-    """Where the code of a core with an open obligation was searched without finding a violation."""
-    candidate: CandidateModel | None = None
-    stages: tuple[Record, ...] = ()
-
-
-class Proving:
-    """The subject of the plan ``PROVE``. The first stage makes the ``answer``; others add to it."""
-
-    def __init__(self, run: ProofRun, attempt: Callable[[], ProofAnswer]) -> None:
-        self.run, self.attempt = run, attempt
-        self.answer: ProofAnswer | None = None
-
-
-def has_core_search(proof: Proof) -> bool:
-    return is_shipped_core(proof) or bool(companions_of(proof.of).searches)
 
 
 def with_lemmas_first(found: FoundProof) -> FoundProof:
@@ -279,7 +248,7 @@ class ProofRun:
         try:
             if self.deadline.left_s == 0:
                 raise TimeoutError
-            with self.deadline.enforce(GRACE_S):
+            with self.deadline.enforce(PROOF_GRACE_S):
                 result = prove(
                     proof,
                     settings,
@@ -327,7 +296,7 @@ class ProofRun:
         if (certifier := self.certifier) is None:
             return True
         try:
-            with self.deadline.enforce(GRACE_S):
+            with self.deadline.enforce(PROOF_GRACE_S):
                 certifier.certify(found.identity, result, self.settings, self._report_progress)
         except TimeoutError:
             certifier.record_certification_failure(found.identity, "the time limit was reached")

@@ -14,12 +14,10 @@ from typing import NamedTuple
 from ...explore.system import UnusedCodeWarning
 from ...support.stage_status import report_stage, showing_stages
 from ...support.worker_pool import POLL_S, forked_pool_calling
-from ..plans.check import CONTRACT, LARGER, PROGRESS
-from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn, in_file
+from ..plans.names import CONTRACT, LARGER, PROGRESS
+from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn
 from ..variant_checks.subject import Subject
 
-AHEAD = {LARGER: "larger_searches", CONTRACT: "contract", PROGRESS: "progress"}
-"""The main process meanwhile has the recovery, and the written models once the last two pass."""
 JOBS_FOR_ALL = 4
 """With fewer processors, the larger searches follow the models of progress. They then run beside
 the written models, instead of delaying the stages for which those wait."""
@@ -48,7 +46,7 @@ def start(subject: Subject, turn: Turn) -> Outcome:
     def run(name: str) -> _Pass | None:
         own = _TurnAhead(turn.deadline, turn.earlier)
         with suppress(Exception), showing_stages(lambda _: None):
-            if isinstance(in_file(AHEAD[name])(subject, own), Passed):
+            if isinstance(_load_stage(name)(subject, own), Passed):
                 return _Pass(own.covered, own.warnings, [*own.items])
         return None
 
@@ -58,6 +56,14 @@ def start(subject: Subject, turn: Turn) -> Outcome:
             submit = subject.workers.enter_context(forked_pool_calling(run, workers))
             subject.ahead |= {name: _awaiting(name, submit(name)) for name in names}
     return Passed()
+
+
+def _load_stage(name: str) -> Callable[[Subject, Turn], Outcome]:
+    """The main process meanwhile has the recovery, and the written models once the last two of
+    these have passed."""
+    from . import contract, larger_searches, progress  # noqa: PLC0415  # only in the other process
+
+    return {LARGER: larger_searches.run, CONTRACT: contract.run, PROGRESS: progress.run}[name]
 
 
 def _awaiting(name: str, future: Future[_Pass | None]) -> Callable[[Turn], Outcome | None]:

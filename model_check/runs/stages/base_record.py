@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
-from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
 from ...induction.records.files import read_own_record
 from ...induction.solving.prover import TooManyOpenError
 from ..plans.stage import NotApplicable, Open, Outcome, Turn
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.proof_subject import ProofSubject
 
 TOO_DIFFERENT = Open("the base's lemmas do not suffice at once")
 
 
-def run(subject: ProofSubject, _: Turn) -> Outcome:
+@source_of_lemmas
+def run(subject: ProofSubject, _: Turn) -> Drafts[Outcome]:
     """Only the queries that do not replay are searched, and briefly. The stage gives up at the
     first that fails, since the later stages may find other lemmas, and explain a failure."""
     start = subject.start
@@ -26,10 +28,6 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
     start = replace(start, proof=replace(start.proof, triggers="automatic"))
     source = ProofSource(start, dropped=tuple(subject.given.unused))
     settings = replace(subject.log_prover_settings, thorough=False, most_open=0)
-    try:
-        result = subject.attempt(source, settings)
-    except TooManyOpenError:
-        return TOO_DIFFERENT
-    if result.code is not ExitCode.HOLDS:
-        return TOO_DIFFERENT
-    return subject.conclude(subject.build_inference_result(source, result))
+    with suppress(TooManyOpenError):
+        yield Draft(source, settings, is_shortcut=True)
+    return TOO_DIFFERENT

@@ -10,7 +10,7 @@ from ....spec.lang.errors import SpecError
 from ...checking import clause_plan
 from ...discovery.discover import FoundModel
 from ...explore.system import UnusedCodeWarning
-from ..plans.check import CONTRACT
+from ..plans.names import CONTRACT
 from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn
 from ..settings import effort_from_options
 from ..variant_checks.subject import Subject

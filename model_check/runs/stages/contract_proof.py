@@ -16,10 +16,9 @@ from ...checking.clause_plan import describe_comparison, plan_clauses, warn_of_m
 from ...explore.system import UnusedCodeWarning
 from ...induction.obligations.proof_obligations import model_without_sort_sizes
 from ...induction.vacuity_witnesses import InvariantViolation
-from ..plans.prove import GRACE_S
-from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn
+from ..plans.stage import PROOF_GRACE_S, NotApplicable, Outcome, Passed, Refuted, Turn
 from ..proving.clause_proofs import prove_clause
-from ..proving.proofs import Proving
+from ..proving.proof_answer import Proving
 from ..proving.refutation import refute_written_proof
 
 
@@ -34,7 +33,7 @@ def run(subject: Proving, turn: Turn) -> Outcome:
         return NotApplicable("--property is given")
     plan = plan_clauses(model_without_sort_sizes(proof, proof.of))
     proved, settings = plan.evident, subject.run.settings
-    with subject.run.progress.during("proving the contract"), turn.deadline.enforce(GRACE_S):
+    with subject.run.progress.during("proving the contract"), turn.deadline.enforce(PROOF_GRACE_S):
         for clause in (x for x in INVARIANTS if x in (*plan.monitored, *plan.left_out)):
             if prove_clause(answer.result, clause, settings):
                 proved = tuple(x for x in INVARIANTS if x in (*proved, clause))

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from ....spec.lang.nodes.description import is_cluster
 from ...induction.inference.lemma import Claim
 from ...induction.inference.proof_hints import (
     proved_hypotheses,
@@ -16,13 +14,12 @@ from ...induction.inference.starting_proof import hints_with_own_invariants
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.solving.prover import (
     FIRST_SHARE,
-    ObligationResult,
-    ProverSettings,
 )
 from ...induction.vacuity_witnesses import (
+    NonVacuityEvidence,
     find_non_vacuity_witnesses,
 )
-from ..plans.prove import GIVEN
+from ..plans.names import GIVEN
 from ..plans.stage import (
     NotApplicable,
     Open,
@@ -30,10 +27,12 @@ from ..plans.stage import (
     Passed,
     Turn,
 )
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.inherited_lemmas import adapt_to_new_quorums, adapt_to_switches, weaken_false_lemma
 from ..proving.proof_subject import ProofSubject
-from ..proving.prove import ProofResult
 from .bug_search import NO_INSTANCE, before_proof
+
+NEEDS_LEMMAS = "further lemmas are needed"
 
 FEW_OPEN = 5
 """With at most this many open obligations, or a twentieth of all, inherited lemmas get a thorough
@@ -61,12 +60,23 @@ def adapt_quorums(subject: ProofSubject, _: Turn) -> Outcome:
     return Passed()
 
 
-def run(subject: ProofSubject, turn: Turn) -> Outcome:
+@source_of_lemmas
+def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     """Look for a violation in the user's instances, and try the inherited lemmas as they are,
-    without those that are seen to be false."""
+    without those that are seen to be false. Lemmas about a variant's switches get a further try."""
     if not subject.start.proof.instances:
         return NO_INSTANCE
-    is_node_code, is_long = is_cluster(subject.start.proof.of), subject.is_variant_of_log
+    while isinstance(outcome := (yield from _try_lemmas(subject)), Open):
+        if not (isinstance(outcome.value, Tried) and _begin_with_switches(subject)):
+            break
+        if not isinstance(searched := before_proof(subject, turn), Passed):
+            return searched
+    return outcome
+
+
+def _drop_false_lemmas(subject: ProofSubject) -> tuple[ProofSource, NonVacuityEvidence]:
+    """Repair or drop each optional lemma that the instances break. Also return what else the
+    search of the instances has found."""
     dropped = list(subject.given.unused)
     while True:
         subject.begin_phase("searching the instances")
@@ -75,7 +85,7 @@ def run(subject: ProofSubject, turn: Turn) -> Outcome:
             generate_obligations(source.proof) if dropped else subject.given.conditions
         )
         if found.broken is None or not set(found.broken.claims) <= set(subject.given.optional):
-            break
+            return source, found
         if _begin_with_switches(subject):
             continue
         subject.note_refuted(found.broken)
@@ -84,64 +94,57 @@ def run(subject: ProofSubject, turn: Turn) -> Outcome:
             subject.begin_with(weaker)
         else:
             dropped += found.broken.claims
+
+
+def _try_lemmas(subject: ProofSubject) -> Drafts[Outcome]:
+    is_long = subject.is_variant_of_log
+    source, found = _drop_false_lemmas(subject)
+    start, given = subject.start, subject.given
     if found.broken is not None:
-        claims = tuple(x for x in found.broken.claims if x not in subject.given.optional)
-        claims = tuple(x for x in claims if x not in subject.given.authors) or claims
+        claims = tuple(x for x in found.broken.claims if x not in given.optional)
+        claims = tuple(x for x in claims if x not in given.authors) or claims
         return subject.refute(replace(found.broken, claims=claims))
     if found.false:
-        return _conclude(subject, source, subject.build_empty_proof_result(found))
-    has_lemmas, is_nearly_proved = (
-        subject.start.inherited or subject.given.optional or subject.given.authors,
-        False,
-    )
-    open_ones: Sequence[ObligationResult] = ()
-    proved: dict[str, frozenset[Claim]] = {}
-    if has_lemmas:
-        source = replace(
-            source, hard=hints_with_own_invariants(subject.start, subject.given.conditions, dropped)
-        )
-        if not (result := subject.prove(source, subject.quick_prover_settings)).unproved:
-            return _conclude(subject, source, result)
-        proved = proved_hypotheses(result.conditions, result.results)
-        first = {x.key.claim: x.key.subject for x in reversed(result.unproved)}
-        subject.unpreserved = dict(reversed(first.items()))
-        open_ones = result.unproved
-        is_nearly_proved = len(open_ones) <= max(FEW_OPEN, len(result.results) // 20)
+        empty = subject.build_empty_proof_result(found)
+        return subject.conclude(subject.build_inference_result(source, empty))
+    if not (start.inherited or given.optional or given.authors):
+        return Open(NEEDS_LEMMAS, Tried({}, None))
+    hard = hints_with_own_invariants(start, given.conditions, source.dropped)
+    source = replace(source, hard=hard)
+    if not (result := (yield Draft(source, subject.quick_prover_settings))).unproved:
+        return _report_false_lemma(subject)
+    first = {x.key.claim: x.key.subject for x in reversed(result.unproved)}
+    subject.unpreserved = dict(reversed(first.items()))
+    proved = proved_hypotheses(result.conditions, result.results)
+    is_nearly_proved = len(result.unproved) <= max(FEW_OPEN, len(result.results) // 20)
+    if not (start.inherited and subject.is_node_code and is_nearly_proved):
+        return Open(NEEDS_LEMMAS, Tried(proved, None))
     # A handler is a large step, whose hardest obligations need more than the quick pass.
-    may_suffice = subject.start.inherited and is_node_code and is_nearly_proved
     brief = replace(subject.settings, largest_share=4 * FIRST_SHARE)
-    if may_suffice and (whole := _prove_each(subject, source, brief, [x.name for x in open_ones])):
-        return _conclude(subject, source, whole)
-    if may_suffice and not is_long and (violation := subject.refuter.check_models_briefly()):
+    if not any(subject.prove_part(source, brief, [x.name]).unproved for x in result.unproved):
+        if not (yield Draft(source, brief)).unproved:
+            return _report_false_lemma(subject)
+    if not is_long and (violation := subject.refuter.check_models_briefly()):
         return subject.refute(violation)
-    if _begin_with_switches(subject):
-        searched = before_proof(subject, turn)
-        return run(subject, turn) if isinstance(searched, Passed) else searched
-    return Open("further lemmas are needed", Tried(proved, source if may_suffice else None))
+    return Open(NEEDS_LEMMAS, Tried(proved, source))
 
 
-def retry_if_short(subject: ProofSubject, turn: Turn) -> Outcome:
-    """With triggers on positions the second try is short, and some obligations always need it."""
-    is_short = subject.start.proof.triggers == "positions"
-    return retry(subject, turn) if is_short else NotApplicable("the theorem of logs is quicker")
-
-
-def retry(subject: ProofSubject, turn: Turn) -> Outcome:
+@source_of_lemmas
+def retry(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     if (source := read_first_try(turn).nearly_proved) is None:
         return NotApplicable("no given lemmas are nearly proved")
     # The lemmas of a large base need the effort that its own written proof gets.
     is_large = subject.start.proof.triggers == "positions"
-    result = subject.prove(source, subject.log_prover_settings if is_large else subject.settings)
+    result = yield Draft(source, subject.log_prover_settings if is_large else subject.settings)
     if not result.unproved:
-        return _conclude(subject, source, result)
+        return _report_false_lemma(subject)
     reason = "the base's lemmas do not suffice"
     return Open(reason, subject.build_incomplete_result(reason))
 
 
-def _conclude(subject: ProofSubject, source: ProofSource, result: ProofResult) -> Outcome:
-    if result.witnesses.broken is not None:
-        return subject.conclude(subject.build_incomplete_result("a given lemma is false"))
-    return subject.conclude(subject.build_inference_result(source, result))
+def _report_false_lemma(subject: ProofSubject) -> Outcome:
+    """A draft comes back without an open obligation only if a run breaks it."""
+    return subject.conclude(subject.build_incomplete_result("a given lemma is false"))
 
 
 def _begin_with_switches(subject: ProofSubject) -> bool:
@@ -149,17 +152,3 @@ def _begin_with_switches(subject: ProofSubject) -> bool:
     if switched := adapt_to_switches(subject.start, subject.prove_some):
         subject.begin_with(switched)
     return switched is not None
-
-
-def _prove_each(
-    subject: ProofSubject, source: ProofSource, settings: ProverSettings, hard: list[str]
-) -> ProofResult | None:
-    """Return a proof that holds, but give up at the first ``hard`` obligation that fails."""
-    whole = subject.last
-    try:
-        if any(subject.prove(source, settings, [x]).unproved for x in hard):
-            return None
-    finally:
-        subject.last = whole  # a part must never be the answer
-    result = subject.prove(source, settings)
-    return None if result.unproved else result

@@ -58,6 +58,7 @@ from ..plans.stage import (
     Outcome,
     Turn,
 )
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.inference_result import InferenceResult
 from ..proving.open_obligations import describe_obstacle
 from ..proving.proof_subject import QUERY_RESOURCES, ProofSubject
@@ -75,11 +76,12 @@ SHOW_AFTER = 4 * MILLION
 """The work after which an open obligation is shown, while the search goes on."""
 
 
-def run(subject: ProofSubject, turn: Turn) -> Outcome:
+@source_of_lemmas
+def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     inference = Inference(subject, read_first_try(turn).proved)
     turn.draft = lambda reason: inference.failure or inference.build_incomplete_result(reason)
     try:
-        made = inference.infer_and_prove_lemmas()
+        made = yield from inference.infer_and_prove_lemmas()
         if made.obstacle and (
             violation := subject.refuter.continue_swarm_search(Refuter.LAST_TURNS)
         ):
@@ -113,7 +115,7 @@ class Inference:
             conditions or given.conditions, given.optional, limits, report, **options
         )
 
-    def infer_and_prove_lemmas(self) -> InferenceResult:
+    def infer_and_prove_lemmas(self) -> Drafts[InferenceResult]:
         """Search the generalised protocol, and if that gives no verdict, the exact one."""
         # A base's lemmas have the argument about quorums, so plain lemmas come first.
         is_repair = bool(self.subject.start.inherited) and not is_cluster(
@@ -124,28 +126,28 @@ class Inference:
             if not self.subject.start.proof.instances:
                 self.sample_first_instances(self.exact_search)
             try:
-                made = self.search_in_turns(search)
+                made = yield from self.search_in_turns(search)
                 if made.code is not ExitCode.INCONCLUSIVE or made.reason == NOT_FIRST_ORDER:
                     return made
             except RandomWalkViolationError:
                 self.sample_first_instances(self.exact_search)
                 self.add_instances_until_lemmas_fail(self.exact_search, None, every=True)
             search = self.exact_search
-        return self.search_in_turns(search)
+        return (yield from self.search_in_turns(search))
 
     @property
     def exact_search(self) -> LemmaSearch:
         self._exact = self._exact or self.start_search(exact=True)
         return self._exact
 
-    def search_in_turns(self, first: LemmaSearch) -> InferenceResult:
+    def search_in_turns(self, first: LemmaSearch) -> Drafts[InferenceResult]:
         """Let a long search take turns with others. If none succeeds, return its own result."""
         others, waiting, failure = self.other_searches(first), [first], None
         while waiting:
             search = waiting.pop(0)
             search.pause_at = search.meter.spent + TURN * (2 if search is first else 1)
             try:
-                made = self.search_and_prove(search)
+                made = yield from self.search_and_prove(search)
                 if made.code is not ExitCode.INCONCLUSIVE or made.reason == NOT_FIRST_ORDER:
                     return made
                 if search is first:
@@ -211,12 +213,12 @@ class Inference:
                 self.subject.status.show_once(replace(made, obstacle=obstacle))
             self.subject.status.show = None
 
-    def search_and_prove(self, search: LemmaSearch) -> InferenceResult:
+    def search_and_prove(self, search: LemmaSearch) -> Drafts[InferenceResult]:
         self.sample_first_instances(search)
         if refused := self.subject.obligations_without_first_order_form():
             if violation := self.subject.refuter.violation_in_models:
                 return self.build_refuted_result(violation)
-            self.subject.prove(
+            yield Draft(
                 ProofSource(self.subject.start, dropped=self.subject.given.unused),
                 self.subject.settings,
                 refused,
@@ -228,12 +230,10 @@ class Inference:
             self.add_instances_until_lemmas_fail(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"
         for _ in range(MAX_ROUNDS if has_lemmas else 0):
-            source, result = self.prove_inferred_lemmas(search)
+            source, result = yield from self.prove_inferred_lemmas(search)
             broken = result.witnesses.broken
             if broken and not set(broken.claims).isdisjoint(search.goals):
                 return self.build_refuted_result(broken)
-            if not result.unproved and not broken:
-                return self.add_statistics(self.subject.build_inference_result(source, result))
             if search.vocabulary.protocol.clocks and (
                 real := self.subject.refuter.violation_in_models
             ):
@@ -244,10 +244,9 @@ class Inference:
                 if any(r.status is ProofStatus.UNSUPPORTED for r in result.unproved):
                     reason = NOT_FIRST_ORDER
                     break
-                if not (last := self.subject.prove(source, self.last_prover_settings)).unproved:
-                    if last.witnesses.broken:
-                        break
-                    return self.add_statistics(self.subject.build_inference_result(source, last))
+                last = yield Draft(source, self.last_prover_settings, finish=self.finish)
+                if not last.unproved:  # a run breaks a lemma
+                    break
                 hints = [(source.hard or {}).get(r.name, ()) for r in result.unproved]
                 used = [
                     x
@@ -276,19 +275,18 @@ class Inference:
             return self.subject.settings
         return replace(self.subject.settings, is_inferred=True, resources=QUERY_RESOURCES // 4)
 
-    def prove_inferred_lemmas(self, search: LemmaSearch) -> tuple[ProofSource, ProofResult]:
+    def prove_inferred_lemmas(self, search: LemmaSearch) -> Drafts[tuple[ProofSource, ProofResult]]:
         """Try with little effort, and then with minimal hints for what remains open."""
         settings, source = self.subject.quick_prover_settings, self.lemmas_to_proof_source(search)
         little = FIRST_TRY_RESOURCES if settings.is_inferred else settings.resources
-        result = self.subject.prove(
-            source, replace(settings, resources=min(little, settings.resources))
-        )
+        brief = replace(settings, resources=min(little, settings.resources))
+        result = yield Draft(source, brief, finish=self.finish)
         is_hard = all(
             r.status is ProofStatus.UNKNOWN and not r.model_sizes for r in result.unproved
         )
         if result.unproved and is_hard:
             source = self.lemmas_to_proof_source(search, {r.name for r in result.unproved})
-            result = self.subject.prove(source, settings)
+            result = yield Draft(source, settings, finish=self.finish)
         return source, result
 
     def add_instances_until_lemmas_fail(
@@ -374,6 +372,10 @@ class Inference:
         return self.build_refuted_result(violation)
 
     # ------------------------------------------------------------------------------------ results
+    def finish(self, made: InferenceResult) -> InferenceResult:
+        self.failure = None
+        return self.add_statistics(made)
+
     def build_refuted_result(self, violation: InvariantViolation) -> InferenceResult:
         return self.add_statistics(self.subject.build_refuted_result(violation))
 

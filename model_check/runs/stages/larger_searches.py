@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ...answers.verdict import has_spent_budget
-from ..plans.check import LARGER, refuted_by
-from ..plans.stage import NotApplicable, Outcome, Passed, Turn
+from ..plans.names import LARGER
+from ..plans.stage import NotApplicable, Outcome, Passed, Turn, refuted_by
 from ..variant_checks.subject import Subject
 from ..variant_checks.variants import LargerInstances
 

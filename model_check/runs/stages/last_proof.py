@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 
-from ...answers.verdict import ExitCode
 from ...induction.replicated_log.last_proof import LastProofCache
 from ...induction.solving.prover import (
     TooManyOpenError,
@@ -16,12 +16,14 @@ from ..plans.stage import (
     Outcome,
     Turn,
 )
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.inference_result import MISREADINGS, LogReport
 from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import RefutedError, Refuter
 
 
-def run(subject: ProofSubject, _: Turn) -> Outcome:
+@source_of_lemmas
+def run(subject: ProofSubject, _: Turn) -> Drafts[Outcome]:
     """Give up as soon as a part of it fails."""
     if not (subject.is_node_code and subject.has_no_lemmas_of_user):
         return NotApplicable("only the theorem of logs keeps its proof")
@@ -36,15 +38,16 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
         return False
 
     settings = replace(subject.log_prover_settings, most_open=0)
+    log = LogReport(last.meaning, last.lemmas, is_from_last_proof=True)
     try:
-        source = last.to_source(subject.start)
-        result = subject.prove(source, settings, is_refuted=look_for_bug)
+        with suppress(TooManyOpenError, *MISREADINGS):
+            yield Draft(
+                last.to_source(subject.start),
+                settings,
+                is_refuted=look_for_bug,
+                is_shortcut=True,
+                finish=lambda made: replace(made, log=log),
+            )
     except RefutedError as refuted:
         return subject.refute(*refuted.args)
-    except (TooManyOpenError, *MISREADINGS):
-        return Open("the last proof no longer holds")
-    if result.code is not ExitCode.HOLDS:
-        subject.last = None
-        return Open("the last proof no longer holds")
-    log = LogReport(last.meaning, last.lemmas, is_from_last_proof=True)
-    return subject.conclude(replace(subject.build_inference_result(source, result), log=log))
+    return Open("the last proof no longer holds")

@@ -7,14 +7,16 @@ from dataclasses import replace
 from ...answers.verdict import ExitCode
 from ...discovery.companions import companions_of
 from ...induction.replicated_log.last_proof import LastProofCache
-from ..plans.prove import AGAIN, THEOREM
+from ..plans.names import AGAIN, GIVEN, THEOREM
 from ..plans.stage import (
     NotApplicable,
     Open,
     Outcome,
     Passed,
+    Postponed,
     Turn,
 )
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.inference_result import MISREADINGS, InferenceResult
 from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import Refuter
@@ -22,19 +24,30 @@ from ..proving.refutation import Refuter
 NO_LOG = NotApplicable("the protocol is not read as a replicated log")
 
 
-def start_from_base(subject: ProofSubject, turn: Turn) -> Outcome:
+@source_of_lemmas
+def start_from_base(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     if subject.is_node_code and subject.start.inherited and _fits_inferred_proof(subject):
-        return run(subject, turn, is_brief=True)
+        return (yield from _apply_theorem(subject, turn, is_brief=True))
     return NotApplicable("no base has an inferred proof")
 
 
-def run_if_quicker(subject: ProofSubject, turn: Turn) -> Outcome:
-    """Come before the lemmas of a base, if those are slow to succeed or to fail."""
-    if subject.is_node_code and subject.start.inherited:
-        fails_slowly = subject.is_variant_of_log or subject.start.proof.triggers != "positions"
-        if _fits_inferred_proof(subject) or (fails_slowly and _outgrows_base_lemmas(subject)):
-            return run(subject, turn)
-    return NotApplicable("the given lemmas are quicker")
+@source_of_lemmas
+def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
+    if GIVEN not in turn.earlier and not _is_quicker(subject):
+        return Postponed("the given lemmas are quicker", GIVEN)
+    # With triggers on positions the second try is short, and some obligations always need it.
+    is_short = subject.start.proof.triggers == "positions"
+    if GIVEN in turn.earlier and AGAIN not in turn.earlier and is_short:
+        return Postponed("the given lemmas are quicker", AGAIN)
+    return (yield from _apply_theorem(subject, turn, is_brief=False))
+
+
+def _is_quicker(subject: ProofSubject) -> bool:
+    """Whether the lemmas of a base are slow to succeed or to fail."""
+    if not (subject.is_node_code and subject.start.inherited):
+        return False
+    fails_slowly = subject.is_variant_of_log or subject.start.proof.triggers != "positions"
+    return _fits_inferred_proof(subject) or (fails_slowly and _outgrows_base_lemmas(subject))
 
 
 def _fits_inferred_proof(subject: ProofSubject) -> bool:
@@ -55,7 +68,7 @@ def _outgrows_base_lemmas(subject: ProofSubject) -> bool:
     return has_new_message_for_log(subject.start.proof.of, subject.start.inherited.of)
 
 
-def run(subject: ProofSubject, turn: Turn, *, is_brief: bool = False) -> Outcome:
+def _apply_theorem(subject: ProofSubject, turn: Turn, *, is_brief: bool) -> Drafts[Outcome]:
     """If the theorem fails, its report is the answer unless general inference succeeds. An attempt
     that ``is_brief`` samples few runs, and leaves any failure to a full one."""
     start, report, cache = subject.start, subject.begin_phase, subject.effort.cache
@@ -98,16 +111,22 @@ def run(subject: ProofSubject, turn: Turn, *, is_brief: bool = False) -> Outcome
     )
     if log.is_outside and history.meaning.is_single and not start.inherited:
         return NO_LOG  # a register has ballots too
+
+    def finish(made: InferenceResult) -> InferenceResult:
+        if made.code is ExitCode.HOLDS:
+            LastProofCache(start.proof.of, enabled=cache).write(
+                made.source, log.meaning, log.lemmas
+            )
+        return replace(made, log=log)
+
     if source is not None:
-        result = subject.prove(source, subject.log_prover_settings, closed=closed)
-        if result.code is ExitCode.HOLDS:
-            LastProofCache(start.proof.of, enabled=cache).write(source, log.meaning, log.lemmas)
+        settings = subject.log_prover_settings
+        result = yield Draft(source, settings, closed=closed, is_shortcut=is_brief, finish=finish)
         reason = "the prover does not confirm the selected lemmas"
         unproved = replace(subject.build_inference_result(source, result), log=log)
         if result.code is not ExitCode.INCONCLUSIVE:
             return subject.conclude(unproved)
     if is_brief:
-        subject.last = None
         return Open(reason)
     # The theorem may not even fit the base, whereas its lemmas say what the variant changes.
     of_base = turn.earlier.get(AGAIN)

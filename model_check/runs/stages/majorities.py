@@ -1,8 +1,8 @@
-"""The stages for a variant that counts votes where its base asks for a quorum.
+"""The stage for a variant that counts votes where its base asks for a quorum.
 
 The proof of a base covers all quorums that intersect, so it cannot relate them to a count. A
 variant that elects with any such quorum, but commits with a majority, is indeed unsafe for some of
-them. These stages prove it for the quorums that its models have: the majorities.
+them. This stage proves it for the quorums that its models have: the majorities.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from ....spec.lang.assumed_majorities import Majorities, assumed_majorities, has
 from ....spec.lang.errors import Unsupported
 from ....spec.lang.model import sorts_of
 from ....spec.lang.values import QuorumOf
-from ...answers.verdict import ExitCode
 from ...backends.fol.signature import EncodingOptions
 from ...induction.argument.prover import ArgumentProver
 from ...induction.inference.overrides import Override, quorum_tests_of
@@ -27,27 +26,26 @@ from ...induction.solving.queries import QueryEncoder
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import SetSort, SubsetSort
-from ..plans.stage import NotApplicable, Open, Outcome, Turn
+from ..plans.names import FROM_BASE
+from ..plans.stage import NotApplicable, Open, Outcome, Postponed, Turn
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.proof_subject import ProofSubject
 
 DECLARATION = "assumed_quorums"
 NO_COUNT = NotApplicable("the variant does not count in place of a quorum")
 
 
-def run_if_mixed(subject: ProofSubject, turn: Turn) -> Outcome:
-    """Come before the theorem of logs, which fails if the code uses both counts and quorums."""
-    original = subject.given.conditions.original
-    return run(subject, turn) if original and _uses_quorums(original) else NO_COUNT
-
-
-def run(subject: ProofSubject, _: Turn) -> Outcome:
+@source_of_lemmas
+def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     """Try the base's lemmas. The later stages keep the assumption, since they need it too."""
     start, conditions = subject.start, subject.given.conditions
     sorts = [x for x in sorts_of(start.proof.protocol) if issubclass(x, QuorumOf)]
     if not (subject.is_node_code and start.inherited and start.proof.instances) or len(sorts) != 1:
         return NO_COUNT
-    if any(x.name == DECLARATION for x in start.overrides):
-        return NotApplicable("they were tried already")
+    # The theorem of logs fails if the code uses both counts and quorums, and is quicker if not.
+    is_mixed = conditions.original is not None and _uses_quorums(conditions.original)
+    if not is_mixed and FROM_BASE not in turn.earlier:
+        return Postponed("the base's proof may fit as it is", FROM_BASE)
     if not all(has_majorities(x, sorts[0]) for x in (*start.models, *start.proof.instances)):
         return NotApplicable("a model has other quorums than majorities")
     if not assumed_majorities(start.proof.protocol):
@@ -58,9 +56,7 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
             return NO_COUNT
         subject.begin_with(start := with_overrides(start, [_declare_majorities(sorts[0])]))
     source = ProofSource(_as_argument(start), dropped=tuple(subject.given.unused))
-    result = subject.prove(source, subject.log_prover_settings)
-    if result.code in (ExitCode.HOLDS, ExitCode.VACUOUS):
-        return subject.conclude(subject.build_inference_result(source, result))
+    yield Draft(source, subject.log_prover_settings)
     return Open("the base's lemmas do not suffice")
 
 

@@ -28,25 +28,27 @@ from ...induction.vacuity_witnesses import three_node_instances
 from ...ir import sorts as ir
 from ...ir.any_order import depends_on_order
 from ..plans.stage import NotApplicable, Open, Outcome, Turn
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.proof_subject import ProofSubject
 
 MOST_SECONDS = 180.0
 """The general inference, which comes next, gets the rest of the time."""
 
 
-def run(subject: ProofSubject, _: Turn) -> Outcome:
+@source_of_lemmas
+def run(subject: ProofSubject, _: Turn) -> Drafts[Outcome]:
     """Prove an author's lemmas with the help of generated ones. If that fails, show why at once."""
     start = subject.start
     if not (subject.is_node_code and start.proof.is_argument and start.inherited is None):
         return NotApplicable("there is no written argument about node code")
     notice, subject.status.notice = subject.status.notice, None  # it has nothing to show yet
     try:
-        return _prove_with_candidates(subject)
+        return (yield from _prove_with_candidates(subject))
     finally:
         subject.status.notice = notice
 
 
-def _prove_with_candidates(subject: ProofSubject) -> Outcome:
+def _prove_with_candidates(subject: ProofSubject) -> Drafts[Outcome]:
     start = subject.start
     subject.begin_phase("sampling states")
     if (samples := _sample(subject.given.conditions)) is None:
@@ -64,8 +66,8 @@ def _prove_with_candidates(subject: ProofSubject) -> Outcome:
     closed = {x.name: x.known for x in selection.results.values() if x.known is not None}
     is_proved = all(x.status.holds for x in selection.results.values())
     settings = replace(subject.log_prover_settings, thorough=is_proved)
-    result = subject.prove(source, settings, closed=closed)
-    if not result.unproved:
+    result = yield Draft(source, settings, closed=closed)
+    if not result.unproved:  # a run breaks a lemma
         return subject.conclude(subject.build_inference_result(source, result))
     reason = "generated lemmas do not suffice"
     made = subject.build_inference_result(source, result, reason)

@@ -17,7 +17,7 @@ from ...sweep.strategy import SearchAttempt
 from ..auxiliary import GuaranteeStatus, guarantee_names, mark_as_auxiliary, violates_only_auxiliary
 from ..models import is_shipped_model
 from ..plans.stage import NotApplicable, Outcome, Passed, Turn, conclude
-from ..sweep import Sweeping, build_portfolio, format_reproduction_command
+from ..sweep_subject import Sweeping, build_portfolio, format_reproduction_command
 
 LATE_S = 0.3
 """Work that does not look at the clock is interrupted this long after its time."""

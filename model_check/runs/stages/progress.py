@@ -39,8 +39,8 @@ from ...explore.system import UnusedCodeWarning
 from ...support.cut_short import note_search_cut_short
 from ...support.stage_status import report_stage
 from ...support.worker_pool import run_in_parallel
-from ..plans.check import PROGRESS, RECOVERY, refuted_by
-from ..plans.stage import CannotRun, NotApplicable, Open, Outcome, Passed, Refuted, Turn
+from ..plans.names import PROGRESS, RECOVERY
+from ..plans.stage import CannotRun, NotApplicable, Open, Outcome, Passed, Refuted, Turn, refuted_by
 from ..variant_checks.subject import Subject
 
 MOST_STATES, MOST_S = 25_000, 30.0

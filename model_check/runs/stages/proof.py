@@ -7,7 +7,7 @@ from dataclasses import replace
 from ...answers.verdict import ExitCode
 from ...induction.code_conditions import list_code_conditions
 from ..plans.stage import NotApplicable, Open, Outcome, Passed, Turn, conclude
-from ..proving.proofs import ProofAnswer, Proving, has_core_search
+from ..proving.proof_answer import ProofAnswer, Proving, has_core_search
 from ..vacuity import LostProperty, warn_of_unchecked_parts, warn_of_vacuous_proof
 
 NO_ANSWER = NotApplicable("the attempt has no answer")

@@ -14,11 +14,13 @@ from ..plans.stage import (
     Passed,
     Turn,
 )
+from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import Refuter
 
 
-def refuse_unreadable_code(subject: ProofSubject, _: Turn) -> Outcome:
+@source_of_lemmas
+def refuse_unreadable_code(subject: ProofSubject, _: Turn) -> Drafts[Outcome]:
     if not subject.is_node_code:
         return NotApplicable("a specification is read when lemmas are inferred")
     if any(map(has_effects, loops := subject.forgotten_loops())):
@@ -28,14 +30,13 @@ def refuse_unreadable_code(subject: ProofSubject, _: Turn) -> Outcome:
         if loops:
             subject.status.show_once(subject.build_incomplete_result(""))
         return Passed()
-    subject.prove(
-        ProofSource(subject.start, dropped=subject.given.unused), subject.settings, refused
-    )
+    yield Draft(ProofSource(subject.start, dropped=subject.given.unused), subject.settings, refused)
     reason = "no lemma can help until the prover reads this"
     return subject.conclude(subject.build_incomplete_result(reason))
 
 
-def prove_without_inference(subject: ProofSubject, turn: Turn) -> Outcome:
+@source_of_lemmas
+def prove_without_inference(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     """After a refusal, the protocol may still have a bug, or need no further lemma."""
     refusal = next((x for x in turn.earlier.values() if isinstance(x, CannotRun)), None)
     if refusal is None:
@@ -46,10 +47,7 @@ def prove_without_inference(subject: ProofSubject, turn: Turn) -> Outcome:
             Refuter.FIRST_TURNS
         ):
             return subject.refute(violation)
-    if subject.last is None and subject.start.proof.instances:
-        source = ProofSource(subject.start, dropped=subject.given.unused)
-        result = subject.prove(source, subject.settings)
-        if not (result.unproved or result.witnesses.broken):
-            return subject.conclude(subject.build_inference_result(source, result))
+    if subject.open_draft is None and subject.start.proof.instances:
+        yield Draft(ProofSource(subject.start, dropped=subject.given.unused), subject.settings)
     explain = refusal.value or subject.build_incomplete_result
     return subject.conclude(explain(f"no lemmas were inferred: {refusal.reason}"))

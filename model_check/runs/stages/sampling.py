@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ...answers.verdict import ExitCode, headline
-from ..plans.check import SAMPLING, WRITTEN
+from ..plans.names import SAMPLING, WRITTEN
 from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn
 from ..variant_checks.subject import Subject
 

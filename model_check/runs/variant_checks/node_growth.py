@@ -35,8 +35,7 @@ from ...support.shell import join_words
 from ...support.stage_status import report_interim_answer, report_stage
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
 from ..options import Options
-from ..plans.check import refuted_by
-from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn
+from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn, refuted_by
 from ..settings import effort_from_options
 from .brief_searches import BriefSearches, Candidate, Ending, identify_instance
 from .near_misses import follow_near_misses

@@ -41,8 +41,7 @@ from ...rounds.verdicts import evidence_of_sampling
 from ...support.stage_status import report_stage
 from ...support.time_limit import poll_deadline
 from ...support.worker_pool import run_in_parallel
-from ..plans.check import refuted_by
-from ..plans.stage import CannotRun, Outcome, Passed, Refuted, Turn
+from ..plans.stage import CannotRun, Outcome, Passed, Refuted, Turn, refuted_by
 from ..settings import effort_from_options
 from ..stages.progress import OPT_OUT, ROLLS_BACK, TO_ACCEPT, list_tested
 from .subject import Subject, setting_of

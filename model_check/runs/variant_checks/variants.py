@@ -29,8 +29,7 @@ from ...sweep.large_instances import EnlargedInstance, grow_gradually
 from ...sweep.strategy import SearchAttempt
 from ...sweep.variant_search import VariantSearch
 from ..auxiliary import GuaranteeStatus, auxiliary_names, mark_as_auxiliary, violates_only_auxiliary
-from ..plans.check import refuted_by
-from ..plans.stage import Turn
+from ..plans.stage import Turn, refuted_by
 from .subject import Subject
 from .unaltered_variant_warning import (
     alters_a_step,

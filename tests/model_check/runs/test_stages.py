@@ -15,7 +15,7 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign
 from ballotproof.model_check.runs import models
-from ballotproof.model_check.runs.plans.check import STAGES
+from ballotproof.model_check.runs.plans.names import STAGES
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.model_check.runs.variant_checks.sampled_coverage import BranchCoverage
 from ballotproof.model_check.support.stage_status import showing_stages

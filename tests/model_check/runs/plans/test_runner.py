@@ -1,5 +1,6 @@
 """The runner and the verdict, on scripted stages: no search and no solver runs here."""
 
+from functools import partial
 from itertools import product
 
 import pytest
@@ -7,9 +8,10 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.explore.system import UnusedCodeWarning
 from ballotproof.model_check.runs.plans import stage as stage_module
-from ballotproof.model_check.runs.plans.check import CHECK, WRITTEN
+from ballotproof.model_check.runs.plans.check import CHECK
 from ballotproof.model_check.runs.plans.judge import describe_stage, judge
-from ballotproof.model_check.runs.plans.prove import FIND_PROOF, PROOF, PROVE
+from ballotproof.model_check.runs.plans.names import PROOF, WRITTEN
+from ballotproof.model_check.runs.plans.prove import FIND_PROOF, PROVE
 from ballotproof.model_check.runs.plans.runner import Runner
 from ballotproof.model_check.runs.plans.stage import (
     CannotRun,
@@ -17,6 +19,7 @@ from ballotproof.model_check.runs.plans.stage import (
     NotApplicable,
     Open,
     Passed,
+    Postponed,
     Refuted,
     Stage,
     conclude,
@@ -52,6 +55,10 @@ ENDINGS = {
 }
 
 
+def row(name, run, **options):
+    return Stage(name, lambda: run, **options)
+
+
 def scripted(word):
     """`found+late` records a bug, and is then late; `warned+holds` gives a warning first."""
 
@@ -70,7 +77,7 @@ def scripted(word):
 
 def play(plan, seconds=None, **options):
     if isinstance(plan, str):
-        plan = [Stage(str(i), scripted(x)) for i, x in enumerate(plan.split())]
+        plan = [row(str(i), scripted(x)) for i, x in enumerate(plan.split())]
     runner = Runner(plan, None, Deadline(seconds), **options)
     runner.run()
     return runner
@@ -130,20 +137,20 @@ def test_alternatives_end_at_a_proof_or_a_stop(script, code):
     ],
 )
 def test_a_second_row_takes_over_only_if_the_first_has_no_answer(first, code):
-    runner = play([Stage("a", scripted(first), is_early=True), Stage("a", scripted("holds"))])
+    runner = play([row("a", scripted(first), is_early=True), row("a", scripted("holds"))])
     assert (codes(runner), len(runner.records)) == ((code, code), 1)
 
 
 @pytest.mark.parametrize(("second", "code", "faults"), [("shorter", 12, 1), ("stall", 65, 2)])
 def test_only_a_clearer_fault_replaces_another(second, code, faults):
-    runner = play([Stage("a", scripted("handler")), Stage("b", scripted(second), always=True)])
+    runner = play([row("a", scripted("handler")), row("b", scripted(second), always=True)])
     assert (codes(runner)[0], len(judge(runner.records).faults)) == (code, faults)
 
 
 def test_no_ending_of_any_two_stages_loses_a_bug():
     for own, later, is_early in product(ENDINGS, ENDINGS, (False, True)):
-        first = Stage("a", scripted(f"found+{own}"), is_early=is_early)
-        verdict = judge(play([first, Stage("b", scripted(later), always=True)]).records)
+        first = row("a", scripted(f"found+{own}"), is_early=is_early)
+        verdict = judge(play([first, row("b", scripted(later), always=True)]).records)
         assert all([verdict.code, verdict.faults]), (own, later)
 
 
@@ -156,16 +163,28 @@ def test_the_supervisor_hears_of_a_bug_once(monkeypatch):
 
 def test_after_the_deadline_only_a_stage_that_stops_by_itself_runs():
     before = count_searches_cut_short()
-    runner = play([Stage("a", scripted("bug")), Stage("b", scripted("holds"), grace_s=None)], 0)
+    runner = play([row("a", scripted("bug")), row("b", scripted("holds"), grace_s=None)], 0)
     assert (codes(runner), count_searches_cut_short() - before) == ((0, 15), 1)
 
 
 def test_a_paused_plan_that_is_interrupted_does_not_pass():
-    runner = Runner([Stage(x, scripted("holds")) for x in "abc"], None, Deadline())
+    runner = Runner([row(x, scripted("holds")) for x in "abc"], None, Deadline())
     runner.run(through="a")
     runner.interrupt()
     runner.raise_error()
     assert (codes(runner), statuses(runner)) == ((130, 130), "passed, cut short, not run")
+
+
+def test_a_postponed_stage_has_one_record_after_the_stage_that_it_names():
+    def wait(_, turn):
+        return Established() if "c" in turn.earlier else Postponed("not yet", "c")
+
+    runner = play([row("a", wait), *(row(x, scripted("passed")) for x in "bcd")])
+    assert ("".join(x.name for x in runner.records), codes(runner)) == ("bcad", (0, 0))
+
+
+def test_each_stage_of_the_search_for_a_proof_has_one_row():
+    assert len({x.name for x in FIND_PROOF}) == len(FIND_PROOF)
 
 
 def test_the_error_of_a_stage_is_raised_on_request():
@@ -175,7 +194,7 @@ def test_the_error_of_a_stage_is_raised_on_request():
 
 @pytest.mark.parametrize("code", ExitCode)
 def test_the_code_of_an_engine_is_kept(code):
-    assert codes(play([Stage("a", lambda *_: conclude(code, None, "why"))])) == (code, code)
+    assert codes(play([row("a", lambda *_: conclude(code, None, "why"))])) == (code, code)
 
 
 @pytest.mark.parametrize(
@@ -187,7 +206,7 @@ def test_no_fault_in_any_stage_of_a_real_plan_passes_strict(plan, decisive):
     """A late stage that only improves the report is the exception."""
 
     def verdict(words):
-        rows = [x._replace(run=scripted(words.get(x.name, "passed"))) for x in plan]
+        rows = [x._replace(load=partial(scripted, words.get(x.name, "passed"))) for x in plan]
         return codes(play(rows, 3600, ends_at_proof=plan is FIND_PROOF))[1]
 
     assert verdict({decisive: "holds"}) == 0
@@ -204,9 +223,9 @@ def test_an_open_verdict_keeps_what_a_stage_had_checked_before_its_time_ran_out(
 
     unfinished = Open("it did not end", code=ExitCode.LIMIT, is_final=True)
     plan = [
-        Stage("sampling", sample, is_early=True),
-        Stage(WRITTEN, lambda *_: unfinished),
-        Stage("sampling", sample),
+        row("sampling", sample, is_early=True),
+        row(WRITTEN, lambda *_: unfinished),
+        row("sampling", sample),
     ]
     (runner := Runner(plan, None, Deadline(None))).run()
     last = describe_stage(runner.records[-1])

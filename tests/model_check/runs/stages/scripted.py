@@ -63,7 +63,7 @@ def proof_subject(script=None):
         is_variant_of_log=False,
         is_imported_from_tla=False,
         has_no_lemmas_of_user=True,
-        last=None,
+        open_draft=None,
         settings=settings,
         log_prover_settings=settings,
         quick_prover_settings=settings,
@@ -79,6 +79,7 @@ def proof_subject(script=None):
     nothing = dict.fromkeys((SWARM, BRIEF, MODELS, "refuter.model_check.return_value"))
     nothing["forgotten_loops.return_value"] = []
     nothing["obligations_without_first_order_form.return_value"] = []
+    subject.prove_part = subject.prove
     subject.configure_mock(**nothing | (script or {}))
     return subject
 

@@ -6,7 +6,7 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
-from ballotproof.model_check.runs.plans.prove import GIVEN
+from ballotproof.model_check.runs.plans.names import GIVEN
 from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.proving.proof_subject import QUERY_RESOURCES
 from ballotproof.model_check.runs.stages import inference

@@ -12,7 +12,7 @@ from ballotproof.model_check.answers.verdict import ExitCode, Holds, Unknown, Vi
 from ballotproof.model_check.checking import clause_plan
 from ballotproof.model_check.checking.recovery_on_tables import NoStall
 from ballotproof.model_check.explore.search import StopReason
-from ballotproof.model_check.runs.plans.check import CONTRACT, LARGER, RECOVERY
+from ballotproof.model_check.runs.plans.names import CONTRACT, LARGER, RECOVERY
 from ballotproof.model_check.runs.plans.stage import CannotRun, NotApplicable, Open, Passed, Refuted
 from ballotproof.model_check.runs.stages import (
     ahead,
@@ -74,10 +74,10 @@ def test_a_failure_in_a_larger_instance_is_reported(script, declared, changed, k
 
 
 def test_only_a_pass_is_taken_from_another_process(monkeypatch):
-    def run_stage(module):
+    def run_stage(name):
         def run(_, turn):
-            turn.covered.append(module)
-            return Passed() if module == "contract" else Open("undecided")
+            turn.covered.append(name)
+            return Passed() if name == CONTRACT else Open("undecided")
 
         return run
 
@@ -88,7 +88,7 @@ def test_only_a_pass_is_taken_from_another_process(monkeypatch):
 
         return nullcontext(submit)
 
-    monkeypatch.setattr(ahead, "in_file", run_stage)
+    monkeypatch.setattr(ahead, "_load_stage", run_stage)
     monkeypatch.setattr(ahead, "forked_pool_calling", in_this_process)
     script = {"jobs": 2, "is_compiled": True, "workers.enter_context": lambda x: x.__enter__()}
     ahead.start(subject := new_subject(script | {"ahead": {}}), turn := new_turn())

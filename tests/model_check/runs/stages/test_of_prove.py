@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.induction.replicated_log.last_proof import LastProofCache
 from ballotproof.model_check.induction.vacuity_witnesses import InvariantViolation
-from ballotproof.model_check.runs.plans.prove import GIVEN, THEOREM
+from ballotproof.model_check.runs.plans.names import AGAIN, GIVEN, THEOREM
 from ballotproof.model_check.runs.plans.stage import CannotRun, NotApplicable, Open, Passed
 from ballotproof.model_check.runs.proving import log_proofs
 from ballotproof.model_check.runs.proving.inference_result import MISREADINGS, LogReport
@@ -42,7 +42,7 @@ from .scripted import (
 
 pytestmark = pytest.mark.critical
 
-VARIANT = {"start.inherited": Mock(name="the proof of the base")}
+VARIANT = {"start.inherited": Mock(name="the proof of the base"), "given.conditions.goals": ()}
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_a_protocol_can_be_decided_after_inference_has_refused_it(script, outcom
 
 
 def test_the_last_proof_counts_only_if_it_still_holds(monkeypatch):
-    def prove_after_a_failure(*_, is_refuted):
+    def prove_after_a_failure(*_, is_refuted, **__):
         assert not is_refuted(["step/safe"])
         return UNPROVED
 
@@ -176,7 +176,7 @@ def try_lemmas(monkeypatch):
     """The arguments are the answers of the search of the instances, and the further lemmas."""
 
     def run(script, found=(NOTHING,), switches=(), weaker=None):
-        stub(monkeypatch, given_lemmas, is_cluster=True, generate_obligations=None)
+        stub(monkeypatch, given_lemmas, generate_obligations=None)
         stub(monkeypatch, given_lemmas, hints_with_own_invariants={}, proved_hypotheses={})
         stub(monkeypatch, given_lemmas, weaken_false_lemma=weaker)
         monkeypatch.setattr(given_lemmas.ProofSource, "proof", None)
@@ -241,6 +241,7 @@ def test_lemmas_about_switches_give_an_open_proof_another_try(try_lemmas):
 
 # ---------------------------------------------------------------------------- the theorem of logs
 LOG = LogReport({})
+AFTER_GIVEN = {GIVEN: Open("further lemmas are needed")}
 SELECTED, STUCK = (Mock(), "", LOG, {}), (None, "a lemma is missing", LOG, {})
 
 
@@ -250,15 +251,18 @@ def theorem(monkeypatch):
     stub(monkeypatch, log_proofs, guess_history=Mock(), describe_guess=LOG)
     stub(monkeypatch, log_proofs, attempt_log_proof=SELECTED)
     stub(monkeypatch, LastProofCache, __init__=None, write=None)
+    stub(monkeypatch, log_theorem, companions_of=Mock(inferred="proof"))
     return lambda **answers: stub(monkeypatch, log_proofs, **answers)
 
 
 @pytest.mark.usefixtures("theorem")
 def test_only_a_confirmed_proof_by_the_theorem_counts_and_is_kept():
-    outcome = log_theorem.run(proof_subject({PROVE: [UNPROVED]}), new_turn())
+    outcome = log_theorem.run(proof_subject({PROVE: [UNPROVED]}), new_turn(AFTER_GIVEN))
     assert outcome.reason == "the prover does not confirm the selected lemmas"
     assert LastProofCache.write.call_count == 0
-    assert log_theorem.run(proof_subject({PROVE: [PROVED]}), new_turn()) == Concluded(PROVED)
+    assert log_theorem.run(proof_subject({PROVE: [PROVED]}), new_turn(AFTER_GIVEN)) == Concluded(
+        PROVED
+    )
     assert LastProofCache.write.call_count == 1
 
 
@@ -266,13 +270,15 @@ def test_only_a_confirmed_proof_by_the_theorem_counts_and_is_kept():
 def test_a_bug_is_looked_for_around_the_theorem(answers, theorem):
     theorem(attempt_log_proof=STUCK)
     subject = proof_subject({"refuter.continue_swarm_search.side_effect": answers})
-    assert log_theorem.run(subject, new_turn()) == REFUTED
+    assert log_theorem.run(subject, new_turn(AFTER_GIVEN)) == REFUTED
 
 
 def test_a_brief_attempt_leaves_its_failure_to_a_full_one(theorem):
     theorem(attempt_log_proof=STUCK)
-    assert log_theorem.run(proof_subject(), new_turn(), is_brief=True) == Open("a lemma is missing")
-    assert log_theorem.run(proof_subject(), new_turn()).value.is_exhausted
+    assert log_theorem.start_from_base(proof_subject(VARIANT), new_turn()) == Open(
+        "a lemma is missing"
+    )
+    assert log_theorem.run(proof_subject(), new_turn(AFTER_GIVEN)).value.is_exhausted
 
 
 @pytest.mark.parametrize(
@@ -285,7 +291,7 @@ def test_a_brief_attempt_leaves_its_failure_to_a_full_one(theorem):
 )
 def test_the_theorem_is_not_blamed_where_there_is_no_log(answers, theorem):
     theorem(**answers)
-    assert log_theorem.run(proof_subject(), new_turn()) is log_theorem.NO_LOG
+    assert log_theorem.run(proof_subject(), new_turn(AFTER_GIVEN)) is log_theorem.NO_LOG
 
 
 @pytest.mark.parametrize(("is_brief", "note"), [(True, ""), (False, "misread")])
@@ -293,18 +299,27 @@ def test_only_a_full_attempt_tells_of_a_misreading(is_brief, note, theorem, monk
     theorem(describe_misreading="misread")
     log_proofs.guess_history.side_effect = MISREADINGS[0].__new__(MISREADINGS[0])
     monkeypatch.setattr(log_theorem, "replace", lambda _, note: Mock(note=note))
-    subject = proof_subject()
-    assert log_theorem.run(subject, new_turn(), is_brief=is_brief) is log_theorem.NO_LOG
+    subject = proof_subject(VARIANT)
+    stage = log_theorem.start_from_base if is_brief else log_theorem.run
+    assert stage(subject, new_turn()) is log_theorem.NO_LOG
     assert subject.start.note == note
 
 
 @pytest.mark.usefixtures("theorem")
-@pytest.mark.parametrize("stage", [log_theorem.start_from_base, log_theorem.run_if_quicker])
-def test_the_theorem_comes_first_if_the_base_has_an_inferred_proof(stage, monkeypatch):
-    script = VARIANT | {PROVE: [PROVED], "given.conditions.goals": ()}
-    stub(monkeypatch, log_theorem, companions_of=Mock(inferred="proof"))
+@pytest.mark.parametrize("stage", [log_theorem.start_from_base, log_theorem.run])
+def test_the_theorem_comes_first_if_the_base_has_an_inferred_proof(stage):
+    script = VARIANT | {PROVE: [PROVED]}
     assert stage(proof_subject(script), new_turn()) == Concluded(PROVED)
     assert isinstance(stage(proof_subject(), new_turn()), NotApplicable)
+
+
+@pytest.mark.parametrize(
+    ("triggers", "earlier", "until"),
+    [("tags", [], GIVEN), ("positions", [], GIVEN), ("positions", [GIVEN], AGAIN)],
+)
+def test_the_theorem_waits_for_lemmas_that_are_quicker(triggers, earlier, until):
+    turn = new_turn(dict.fromkeys(earlier, Passed()))
+    assert log_theorem.run(proof_subject({"start.proof.triggers": triggers}), turn).until == until
 
 
 @pytest.mark.parametrize("is_urgent", [True, False])
