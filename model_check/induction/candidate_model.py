@@ -22,8 +22,9 @@ from ..backends.fol.solver import BY_RELEVANCE
 from ..backends.fol.values import RecordValue, SeqValue, Value
 from ..ir.sorts import TAGGED_FIELD
 from .obligations.proof_obligations import ProofObligation
-from .solving.prover import Problem, Prover
+from .solving.prover import Prover
 from .solving.queries import Query, QueryEncoder
+from .solving.results import Problem
 
 __all__ = ["CandidateModel", "find_candidate_model", "find_model_of_query"]
 

@@ -16,7 +16,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from ...spec.lang.classes import dataclass
-from .argument.prover import ArgumentProver
 from .bounded.cores import NotInductive, OnDemand
 from .bounded.finite_instance import FiniteInstance, ObligationStatus
 from .obligations.names import unprimed
@@ -26,8 +25,9 @@ from .obligations.proof_obligations import (
     VerificationConditions,
     read_inlined_protocol_ir,
 )
+from .provers import choose_prover
 from .solving.cache import CachedProof, CachedProofs
-from .solving.prover import ObligationResult, Prover, ProverSettings
+from .solving.prover import ObligationResult, ProverSettings
 
 __all__ = [
     "LemmaMinimiser",
@@ -184,8 +184,7 @@ class LemmaMinimiser:
     ) -> Mapping[str, ObligationResult]:
         """Prove all obligations of a part of the proof for every size, and remember the proofs."""
         cores = LemmaSubsetUnsatCores(self.cores, conditions)
-        kind = ArgumentProver if conditions.is_argument else Prover
-        prover = kind(conditions, self.settings, self.memory, cores)
+        prover = choose_prover(conditions, self.settings, self.memory, cores)
         results = prover.prove(conditions.obligations)
         add_to_proof_cache(self.memory, results.values())
         return results

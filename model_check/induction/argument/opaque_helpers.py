@@ -18,7 +18,7 @@ from itertools import count
 
 from ...backends.fol import terms as t
 from ...backends.fol.terms import Function, Term
-from ..solving.prover import Problem
+from ..solving.results import Problem
 
 __all__ = ["MEANINGS", "hide_shared_helpers"]
 

@@ -7,7 +7,7 @@ from functools import cache
 
 from ...backends.fol import terms as t
 from ...backends.fol.terms import Function, Term
-from ..solving.prover import Problem
+from ..solving.results import Problem
 
 __all__ = ["embed_orders", "is_order", "orders_in"]
 

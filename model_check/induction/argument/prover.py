@@ -1,8 +1,6 @@
 """Prove the obligations of a written argument, each by the strategy of :mod:`.search`.
 
 The lemmas that follow within one state come first, because they need no obligations about steps.
-A lemma may assume every other before a step. Within one state, and so also after the step, the
-uses must form no circle; :meth:`ArgumentProver.prove` checks that once more at its end.
 """
 
 from __future__ import annotations
@@ -11,32 +9,32 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property, partial
-from graphlib import CycleError, TopologicalSorter
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.errors import Unsupported
 from ....spec.lang.source import class_span
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.solver import SharedContext, cvc5_version
 from ...ir import nodes as n
 from ...native.machine.cache import hash_key_parts
 from ..bounded.cores import NOT_INDUCTIVE
-from ..obligations.names import IN_ANY_STATE, ObligationKey, is_primed, primed, unprimed
+from ..obligations.lemma_uses import BY_STEPS, LemmaUses
+from ..obligations.names import IN_ANY_STATE, ObligationKey, primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..records.format import Parts
 from ..records.recording import record_search
+from ..solving.base_prover import BaseProver
 from ..solving.cache import CachedProof, JsonCache, hash_obligation_inputs, hash_property
 from ..solving.handler_answers import Answer, HandlerAnswer, Obstacle
-from ..solving.prover import (
+from ..solving.queries import Query
+from ..solving.results import (
     RESOURCES,
     TIME_LIMIT,
     ObligationResult,
     Problem,
     ProofStatus,
-    Prover,
     TooManyOpenError,
 )
-from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
 from .counterexamples import Failure, Judge
 from .explanation import explain_failure, name_handler
@@ -51,7 +49,6 @@ __all__ = ["ArgumentProver", "find_edited_lemmas"]
 STRATEGY = "by subgoals"
 FURTHER_SEEDS = 2
 """A query that stays undecided is searched again with this many other seeds."""
-BY_STEPS = (ObligationKind.INITIATION, ObligationKind.CONSECUTION)
 
 
 def find_edited_lemmas(conditions: VerificationConditions, *, cache: bool) -> tuple[str, ...]:
@@ -88,7 +85,7 @@ def _search_again(
 
 
 @dataclass
-class ArgumentProver(Prover):
+class ArgumentProver(BaseProver):
     """The prover for a class with a ``@lemma``, and for ``Proof(triggers="automatic")``."""
 
     uses_cache: bool = False
@@ -114,7 +111,6 @@ class ArgumentProver(Prover):
         self,
         obligations: Sequence[ProofObligation],
         report: Callable[[ObligationResult], None] | None = None,
-        is_refuted: Callable[[Sequence[str]], bool] | None = None,  # it is quick
     ) -> dict[str, ObligationResult]:
         """Return the result of each obligation, and of each implication that matters. A derived
         lemma that does not follow has only the latter.
@@ -137,7 +133,7 @@ class ArgumentProver(Prover):
         for some in (own, obligations) if 0 < len(own) < len(obligations) else (obligations,):
             for self._is_brief in (True, False):
                 if self._is_brief or self._needs_second_round(found):
-                    self._held, self._implied, self._positions = found, {}, {}
+                    self._held, self.uses = found, LemmaUses(self.conditions)
                     found = self._prove_round(obligations, some, report)
         self._is_brief, self._held, self._begun = False, {}, {}
         return found
@@ -204,7 +200,7 @@ class ArgumentProver(Prover):
         implications = dict(self._derive_lemmas(every, add))
         waiting = []
         for obligation in obligations:
-            if obligation.part not in BY_STEPS or obligation.property_name not in self._implied:
+            if obligation.part not in BY_STEPS or obligation.property_name not in self.uses.implied:
                 waiting.append(obligation)
             elif (why := implications[obligation.property_name]).status.holds:
                 add(ObligationResult(obligation.key, ProofStatus.IMPLIED, lemmas=why.lemmas))
@@ -255,7 +251,7 @@ class ArgumentProver(Prover):
                     obligation
                 )
             if result.status.holds or self._is_derived(name):
-                self.record_implied_invariant(name, result.lemmas)
+                self.uses.add_implication(name, result.lemmas)
                 add(result)
             yield name, result
 
@@ -313,24 +309,12 @@ class ArgumentProver(Prover):
         else:
             names += [x for x in order if order[x] < order[name]]
             names += [x for x in order if self._is_guess(x)]
-        return [x for x in order if x in names and not self.is_derived_from_invariant(x, name)]
+        return [x for x in order if x in names and not self.uses.rests_on(x, name)]
 
     def is_lemma_use_non_circular(self, obligation: ProofObligation, lemmas: Iterable[str]) -> bool:
         if obligation.part is ObligationKind.IMPLIED:
             return set(lemmas).issubset(self._list_premises(obligation.property_name))
         return super().is_lemma_use_non_circular(obligation, lemmas)
-
-    def _require_no_circle(
-        self, obligations: Sequence[ProofObligation], results: Mapping[str, ObligationResult]
-    ) -> None:
-        graph = TopologicalSorter(self._implied)
-        for obligation in (x for x in obligations if x.part in BY_STEPS and x.name in results):
-            used = results[obligation.name].lemmas
-            graph.add(obligation.property_name, *(unprimed(x) for x in used if is_primed(x)))
-        try:
-            graph.prepare()
-        except CycleError as error:
-            raise InternalError(f"lemmas rest on each other: {', '.join(error.args[1])}") from None
 
     # --------------------------------------------------------------------------- one obligation
     def _list_citations(self, claim: n.Property | None, key: str) -> list[str]:

@@ -16,7 +16,6 @@ hypotheses, or adds their instances, and only Z3's "unsat" for every size counts
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
@@ -34,8 +33,8 @@ from ..obligations.names import primed, unprimed
 from ..records.format import Part
 from ..records.instances import Scope
 from ..solving.handler_answers import Obstacle
-from ..solving.prover import RESOURCES, Problem, ProverSettings
 from ..solving.queries import Query, QueryEncoder
+from ..solving.results import RESOURCES, Problem, ProverSettings
 from ..solving.strategies import BY_DEPTH
 from .counterexamples import SINGLE, SMALL, TINY, Failure, Judge, WorldSearch
 from .division import divide_by_hints
@@ -496,8 +495,7 @@ class ProofSearch:
 
     @property
     def is_late(self) -> bool:
-        deadline_s = self._settings.deadline_s
-        return deadline_s is not None and time.monotonic() >= deadline_s
+        return self._settings.is_late
 
     def _try(self, subgoal: Subgoal, attempts: Iterable[Attempt]) -> bool:
         goal = subgoal.simplified().formula

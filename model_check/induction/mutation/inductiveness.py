@@ -3,7 +3,7 @@
 A mutant differs from its proof in one place, and the obligations that do not involve that place are
 already proved. The others are first tried with the lemmas that sufficed before. Then finite
 instances, smallest first, are checked for a counterexample to induction. The prover's remaining
-strategies come last.
+strategies come last, and then the search of written arguments.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from ..bounded.finite_instance import (
 )
 from ..obligations.names import is_primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
+from ..provers import choose_prover, is_proved_by_search, is_worth_searching
 from ..solving.cache import CachedProofs
 from ..solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings, TooManyOpenError
 from ..solving.strategies import FIRST_TRY_RESOURCES, ProofStrategy, default_encoding
@@ -187,7 +188,7 @@ class InductivenessChecker:
             for c in mutant.affected_obligations
             if c.part is ObligationKind.DEFINED and c.property_name == mutant.place
         ]
-        prover = Prover(mutant.conditions, self.settings, memory)
+        prover = choose_prover(mutant.conditions, self.settings, memory)
         if not all(prover.prove_obligation(c).status.holds for c in left):
             return ()
         return self.implied_invariants[mutant.place]
@@ -263,7 +264,7 @@ class InductivenessChecker:
             return
         for claim, lemmas in self.implied_invariants.items():
             if not mutant.claims & {claim, *lemmas}:
-                prover.record_implied_invariant(claim, lemmas)
+                prover.uses.add_implication(claim, lemmas)
 
     def first_unproved_obligation(self, mutant: Mutant, memory: CachedProofs) -> str | None:
         """Return the name of the first obligation not proved for every size; None if all are."""
@@ -273,13 +274,18 @@ class InductivenessChecker:
 
         def stop_if_unproved(result: ObligationResult) -> None:
             if not result.status.holds:
-                raise _UnprovedObligationError(result.name)
+                raise _UnprovedObligationError(result)
 
         prover = Prover(conditions, self.settings, memory, OnDemand(conditions, cache=False))
         try:
             prover.prove(mutant.affected_obligations, stop_if_unproved)
-        except _UnprovedObligationError as first:
-            return str(first)
+        except _UnprovedObligationError as stop:
+            first: ObligationResult = stop.args[0]
+            if not (
+                is_worth_searching(conditions, self.settings, [first])
+                and is_proved_by_search(conditions, self.settings)
+            ):
+                return first.name
         return None
 
     def _first_unproved_in_argument(self, mutant: Mutant, memory: CachedProofs) -> str | None:

@@ -1,5 +1,4 @@
-"""Discharge the proof obligations of a proof with Z3, optionally in parallel and confirmed by
-cvc5.
+"""Discharge the obligations of a ``Proof`` with triggers, by the hints that were written for it.
 
 The file is long because the order of the strategies is easiest to follow in one place.
 """
@@ -7,19 +6,14 @@ The file is long because the order of the strategies is easiest to follow in one
 from __future__ import annotations
 
 import math
-import re
 import time
-from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field, replace
-from enum import Enum
-from functools import partial
 from itertools import chain, islice
-from pathlib import Path
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.errors import Unsupported
 from ...backends.fol.assertions import describe_problem
 from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ...backends.fol.seeded_triggers import with_seeded_triggers
@@ -33,24 +27,27 @@ from ...backends.fol.solver import (
 )
 from ...backends.fol.terms import Term, conjuncts, function_symbols_in, negate
 from ...ir import nodes as n
-from ..bounded.cores import NOT_INDUCTIVE, NotInductive, OnDemand
-from ..file_names import unique_file_names
+from ..bounded.cores import NOT_INDUCTIVE, NotInductive
+from ..obligations.lemma_uses import BY_STEPS
 from ..obligations.names import ObligationKey, primed
 from ..obligations.proof_obligations import (
-    ANY_STATE,
     ObligationKind,
     ProofObligation,
-    VerificationConditions,
 )
-from ..records.format import Parts
-from .cache import CachedProof, CachedProofs, hash_obligation_inputs
-from .handler_answers import HandlerAnswer
+from .base_prover import CVC5_RESOURCES, SAME_FORMULA, BaseProver
+from .cache import CachedProof, hash_obligation_inputs
 from .portfolio import solve_in_parts
-from .queries import Query, QueryEncoder, is_trivially_preserved
+from .queries import Query, QueryEncoder
+from .results import (
+    RESOURCES,
+    TIME_LIMIT,
+    ObligationResult,
+    Problem,
+    ProofStatus,
+    ProverSettings,
+    TooManyOpenError,
+)
 from .strategies import (
-    BY_DEPTH,
-    BY_POSITIONS,
-    BY_READS,
     FIRST_TRY_RESOURCES,
     LemmaHint,
     ProofStrategy,
@@ -79,140 +76,18 @@ __all__ = [
 ]
 
 
-RESOURCES = 10_000_000
-"""The default limit for one query, in Z3's resource units: about ten seconds."""
-
-TIME_LIMIT = "the time limit was reached"
-
-SINGLE_PROCESS_S = 1.0
-
 FIRST_SHARE = 2_000_000
 """The work after which an obligation lets the others take their turn. Each turn doubles it."""
 PAUSED = "its share of the solver's work is spent"
 
-SAME_FORMULA = "same formula"
-"""The strategy in the cache entry of an obligation that needs no solver."""
-
-
-class ProofStatus(Enum):
-    """Whether and how a proof obligation was discharged."""
-
-    UNCHANGED = "unchanged"  # the action writes nothing that the property reads
-    PROVED = "proved"
-    KNOWN = "known"  # the same query was proved in an earlier run
-    IMPLIED = "implied"  # the invariant follows from others, which are proved
-    INHERITED = "inherited"  # the invariant is proved of a protocol that this one refines
-    UNKNOWN = "unknown"
-    UNSUPPORTED = "unsupported"
-
-    @property
-    def holds(self) -> bool:
-        return self in (
-            ProofStatus.UNCHANGED,
-            ProofStatus.PROVED,
-            ProofStatus.KNOWN,
-            ProofStatus.IMPLIED,
-            ProofStatus.INHERITED,
-        )
-
-
-@dataclass(frozen=True, slots=True)
-class ObligationResult:
-    """The result for one proof obligation.
-
-    ``lemmas`` are the invariants that it follows from, as far as the solver reports them.
-    ``confirmed`` is None if cvc5 was not run.
-
-    **Units** ``work`` is in Z3's resource units; ``seconds`` is processor time.
-    """
-
-    key: ObligationKey
-    status: ProofStatus
-    strategy: str = ""
-    lemmas: tuple[str, ...] = ()
-    work: int = 0
-    seconds: float = 0.0
-    reason: str = ""
-    confirmed: bool | None = None
-    stable: tuple[int, int] | None = None
-    known: CachedProof | None = None
-    model_sizes: tuple[tuple[str, int], ...] = ()
-    """The size of each sort in a model that refutes the obligation, if the solver has found one."""
-    unchanged: CachedProof | None = None
-    """The cache entry of an invariant that was found to be the same formula after the action."""
-    failures: tuple[tuple[str, str], ...] = ()
-    """The digest of each strategy that has newly failed, with the solver's reason."""
-    handlers: tuple[HandlerAnswer, ...] = ()
-    """For a written argument, the answer for each handler of the action, unless all hold."""
-    record: tuple[tuple[str, Parts], ...] = ()
-    """For a written argument, the record of each query that was solved in this run."""
-    searched: int = 0
-    """How many of those queries needed more than the record that the prover was given."""
-
-    @property
-    def name(self) -> str:
-        return str(self.key)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ProverSettings:
-    """The prover's options. ``resources`` is the limit for one query, in Z3's resource units. No
-    query starts after ``deadline_s``, a value of ``time.monotonic()``. Without ``thorough``, only
-    the strategies that usually succeed are tried."""
-
-    resources: int = RESOURCES
-    deadline_s: float | None = None
-    thorough: bool = True
-    is_inferred: bool = False
-    """Whether the lemmas were inferred, and so not written with triggers in mind."""
-    largest_share: float = math.inf
-    """An obligation that needs more work in one turn stays open."""
-    most_open: float = math.inf
-    """With more open obligations, the prover gives up and raises :class:`TooManyOpenError`."""
-    jobs: int = 1
-    solver: str = "z3"
-    seeds: int = 0
-    smtlib: Path | None = None
-    lock: bool = False
-    """Whether to make a record for a lock file. Every obligation is then solved again."""
-
-
-class TooManyOpenError(Exception):
-    """More obligations are open than ``ProverSettings.most_open``; the others were not tried."""
-
-
-Problem = list[tuple[str, Term]]
-"""The named assertions of one solver query."""
-
 
 @dataclass
-class Prover:
-    """Discharges the obligations of one proof, trying a sequence of strategies on each."""
+class Prover(BaseProver):
+    """Tries a sequence of strategies on each obligation, beginning with the author's hints."""
 
-    conditions: VerificationConditions
-    settings: ProverSettings
-    memory: CachedProofs = field(default_factory=dict)
-    cores: OnDemand | None = None
-    _lowerings: dict[EncodingOptions, QueryEncoder] = field(default_factory=dict)
-    _implied: dict[str, tuple[str, ...]] = field(default_factory=dict)
-    _positions: dict[str, int] = field(default_factory=dict)
-    _in_haste: bool = False
     failures: dict[str, str] = field(default_factory=dict)
     """The strategies that have failed, also in earlier runs. They are not tried again."""
     _share: float = math.inf
-
-    def encoder_for_options(self, style: EncodingOptions) -> QueryEncoder:
-        """Return the cached encoder for a style. ``closed`` and ``seeded`` are applied to its
-        formulas later."""
-        style = replace(style, closed="", seeded=False, by_goals=False)
-        if style not in self._lowerings:
-            main = BY_POSITIONS if style.by_positions else BY_READS
-            main = BY_DEPTH if style.by_depth else main
-            if (style.by_reads or style.by_depth) and style != main:
-                self._lowerings[style] = self.encoder_for_options(main).with_other_hints(style)
-            else:
-                self._lowerings[style] = QueryEncoder(self.conditions, style)
-        return self._lowerings[style]
 
     def with_hints(self, lemmas: Mapping[str, Sequence[str]], settings: ProverSettings) -> Prover:
         """Return a prover for the same proof with other ``lemmas=``. It shares the formulas and
@@ -245,10 +120,7 @@ class Prover:
             waiting = []
             for obligation in obligations:
                 before = found.get(obligation.name)
-                if obligation.property_name in implied and obligation.part in (
-                    ObligationKind.INITIATION,
-                    ObligationKind.CONSECUTION,
-                ):
+                if obligation.property_name in implied and obligation.part in BY_STEPS:
                     if before is None or before.status is not ProofStatus.IMPLIED:
                         lemmas = implied[obligation.property_name].lemmas
                         new.append(
@@ -263,29 +135,15 @@ class Prover:
                     found[result.name] = result
                     if report is not None:
                         report(result)
-                    if (
-                        open_count := open_count + (not result.status.holds)
-                    ) > self.settings.most_open:
+                    open_count += not result.status.holds
+                    if open_count > self.settings.most_open:
                         raise TooManyOpenError
-            left = [obligation for obligation in obligations if obligation.name not in found]
-            if (
-                in_haste
-                and left
-                and is_refuted
-                and is_refuted([obligation.name for obligation in left])
-            ):
+            left = [x for x in obligations if x.name not in found]
+            if in_haste and left and is_refuted and is_refuted([x.name for x in left]):
                 self.settings = replace(self.settings, thorough=False)
-        order = [
-            *(r.name for r in implied.values()),
-            *(obligation.name for obligation in obligations),
-        ]
+        self._require_no_circle(obligations, found)
+        order = [*(x.name for x in implied.values()), *(x.name for x in obligations)]
         return {name: found[name] for name in order}
-
-    def is_lemma_use_non_circular(self, obligation: ProofObligation, lemmas: Iterable[str]) -> bool:
-        """Return whether a proof from these lemmas is not circular, given the known
-        implications."""
-        after = set(lemmas) - self.conditions.invariants_by_name.keys()
-        return not after or after.issubset(self.post_state_hypotheses(obligation))
 
     def _prove_in_turns(self, obligations: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
         """Give every obligation a share of the solver's work before any gets a larger one."""
@@ -300,29 +158,6 @@ class Prover:
                     yield result
             obligations, self._share = [x for x in obligations if x.name in paused], 2 * self._share
         self._share = math.inf
-
-    def _prove_all(self, obligations: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
-        """Yield the result of each obligation, in any order.
-
-        The first round starts worker processes only after it has run for longer than it takes to
-        start them and to rebuild the formulas in each.
-        """
-        waiting: deque[ProofObligation] = deque()
-        for obligation in obligations:
-            if (quick := self.trivial_or_cached_result(obligation)) is None:
-                waiting.append(obligation)
-            else:
-                yield quick
-        until_s = time.process_time() + SINGLE_PROCESS_S * self._in_haste
-        while waiting:
-            jobs = min(self.settings.jobs, len(waiting))
-            if jobs > 1 and time.process_time() >= until_s:
-                from ...support.worker_pool import run_in_parallel  # noqa: PLC0415  # slow to load
-
-                tasks = [partial(self.prove_obligation, obligation) for obligation in waiting]
-                yield from run_in_parallel(tasks, jobs, in_order=False)
-                return
-            yield self.prove_obligation(waiting.popleft())
 
     def find_implied_invariants(
         self, obligations: Sequence[ProofObligation]
@@ -341,9 +176,7 @@ class Prover:
         order = self.conditions.invariant_order_indices
         for p in sorted(wanted.values(), key=lambda p: -order[p.name]):  # the last ones first
             among = [
-                x
-                for x in self.conditions.invariants_by_name
-                if not self.is_derived_from_invariant(x, p.name)
+                x for x in self.conditions.invariants_by_name if not self.uses.rests_on(x, p.name)
             ]
             if p.name not in self.conditions.goals:
                 reasons = self.conditions.lemmas_cited_in_docstring(p.name)
@@ -362,84 +195,10 @@ class Prover:
                 known = self.prove_obligation(obligation, among)
             if known.status.holds:
                 found.append(known)
-                self.record_implied_invariant(p.name, known.lemmas)
+                self.uses.add_implication(p.name, known.lemmas)
         return found
-
-    def record_implied_invariant(self, claim: str, lemmas: tuple[str, ...]) -> None:
-        """Record that an invariant follows from ``lemmas`` in every state, as proved elsewhere."""
-        self._implied[claim] = lemmas
-        self._positions = {}
-
-    def is_derived_from_invariant(self, name: str, claim: str) -> bool:
-        """Return whether ``name`` is ``claim``, or is implied by invariants that depend on it."""
-        return claim in self._with_premises(name)
-
-    def _with_premises(self, name: str) -> list[str]:
-        found = [name]
-        for x in found:  # the list grows during iteration
-            found += [y for y in self._implied.get(x, ()) if y not in found]
-        return found
-
-    def position_in_proof_order(self, name: str) -> int:
-        """Return an invariant's position in the proof order; an implied one has that of its last
-        premise."""
-        order = self.conditions.invariant_order_indices
-        if name not in self._implied:
-            return order[name]
-        return max(
-            (order[x] for x in self._with_premises(name) if x not in self._implied), default=0
-        )
-
-    def post_state_hypotheses(self, obligation: ProofObligation) -> list[str]:
-        """Return the primed invariants that may be assumed in the post-state: those whose
-        preservation does not depend on this obligation."""
-        if self.conditions.inherited:  # they hold after a step only once it is shown to refine
-            return []
-        if obligation.part is ObligationKind.STEP and obligation.action is not ANY_STATE:
-            return [primed(x) for x in self.conditions.invariants_by_name]
-        if obligation.part is not ObligationKind.CONSECUTION:
-            return []
-        here = self.conditions.invariant_order_indices[obligation.property_name]
-        if not self._positions:
-            names = self.conditions.invariants_by_name
-            self._positions = {x: self.position_in_proof_order(x) for x in names}
-        return [primed(x) for x, position in self._positions.items() if position < here]
 
     # --------------------------------------------------------------------------- one obligation
-    def trivial_or_cached_result(self, obligation: ProofObligation) -> ObligationResult | None:
-        """Return the result of an obligation that needs no solver: the action changes nothing
-        relevant, or the cache has a proof. Otherwise return None."""
-        if is_trivially_preserved(obligation):
-            assert obligation.goal is not None
-            lemmas = (obligation.goal.name,)
-            return ObligationResult(obligation.key, ProofStatus.UNCHANGED, lemmas=lemmas)
-        if self.settings.seeds or self.settings.smtlib is not None or self.settings.lock:
-            return None
-        for known in self.memory.get(obligation.name, ()):
-            if self.settings.solver != "z3" and known.confirmed != (cvc5_version() or ""):
-                continue
-            if not self.is_lemma_use_non_circular(obligation, known.lemmas):
-                continue
-            how = (known.style, known.split)
-            if (
-                hash_obligation_inputs(self.conditions, obligation, known.lemmas, how)
-                == known.digest
-            ):
-                if known.strategy == SAME_FORMULA:
-                    return ObligationResult(
-                        obligation.key, ProofStatus.UNCHANGED, lemmas=known.lemmas
-                    )
-                return ObligationResult(
-                    obligation.key,
-                    ProofStatus.KNOWN,
-                    known.strategy,
-                    known.lemmas,
-                    known.work,
-                    confirmed=True if known.confirmed else None,
-                    known=known,
-                )
-        return None
-
     def prove_obligation(
         self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> ObligationResult:
@@ -448,14 +207,14 @@ class Prover:
         start_s = time.process_time()
         best = "no strategy"
         sizes: tuple[tuple[str, int], ...] = ()
-        failed, work = dict[str, str](), 0
+        failed, work, is_refuted = dict[str, str](), 0, False
         try:
             if obligation.part is ObligationKind.CONSECUTION and self.is_syntactically_preserved(
                 obligation
             ):
                 return self.build_unchanged_result(obligation)
             for strategy in self.strategies(obligation, among):
-                if time.monotonic() >= (self.settings.deadline_s or math.inf):
+                if self.settings.is_late:
                     best = TIME_LIMIT
                     break
                 if (
@@ -479,12 +238,13 @@ class Prover:
                         self.usable_hypothesis_names(obligation, None)
                     ):
                         best, sizes = self._describe_model(obligation, strategy, reply), reply.sizes
+                        is_refuted = True
                         break
                 best = reply.reason or best
         except Unsupported as error:
             return ObligationResult(obligation.key, ProofStatus.UNSUPPORTED, reason=str(error))
         except NotInductive as error:
-            best = str(error)
+            best, is_refuted = str(error), True
         if obligation.part is ObligationKind.DEFINED and not self._in_haste and best != PAUSED:
             best += self.locate_undefined_expression(obligation)
         seconds = time.process_time() - start_s
@@ -494,6 +254,7 @@ class Prover:
             seconds=seconds,
             reason=best,
             model_sizes=sizes,
+            is_refuted=is_refuted,
             failures=(*failed.items(),),
         )
 
@@ -523,8 +284,7 @@ class Prover:
             for q in lowering.queries(obligation):
                 parts = {q.goal, *conjuncts(q.goal)}
                 for goal, e in list(lowering.partial_expressions.items()):
-                    is_late = time.monotonic() >= (self.settings.deadline_s or math.inf)
-                    if is_late or parts.isdisjoint((goal, *conjuncts(goal))):
+                    if self.settings.is_late or parts.isdisjoint((goal, *conjuncts(goal))):
                         continue
                     problem = lowering.query_to_named_assertions(replace(q, goal=goal))
                     reply = solve_with_z3(lowering.signature, problem, resources=limit)
@@ -537,22 +297,6 @@ class Prover:
         pre-state."""
         return not self.encoder_for_options(first_attempt_encoding(self.conditions)).queries(
             obligation, ()
-        )
-
-    def build_unchanged_result(self, obligation: ProofObligation) -> ObligationResult:
-        """Finding that a formula is unchanged needs no solver, but costs as much as encoding it."""
-        lemmas, style = (obligation.property_name,), first_attempt_encoding(self.conditions)
-        entry = CachedProof(
-            digest=hash_obligation_inputs(self.conditions, obligation, lemmas, (style, False)),
-            lemmas=lemmas,
-            style=style,
-            split=False,
-            strategy=SAME_FORMULA,
-            work=0,
-            seconds=0.0,
-        )
-        return ObligationResult(
-            obligation.key, ProofStatus.UNCHANGED, lemmas=lemmas, unchanged=entry
         )
 
     def strategies(
@@ -969,23 +713,6 @@ class Prover:
             return True
         return self.cvc5_proves_each_conjunct(obligation, strategy)
 
-    def cvc5_finds_unsat(
-        self, obligation: ProofObligation, problem: Problem, lowering: QueryEncoder
-    ) -> bool:
-        """Return whether cvc5, with any of its option sets, refutes a query that Z3 has refuted."""
-        for options in CVC5_OPTION_SETS:
-            reply = solve_with_cvc5(
-                lowering.signature, problem, resources=CVC5_RESOURCES, options=options
-            )
-            if reply.answer is SolverAnswer.UNSATISFIABLE:
-                return True
-            if reply.answer is SolverAnswer.SATISFIABLE:
-                raise InternalError(
-                    f"solvers disagree on {obligation.name}: Z3 refutes what cvc5 finds "
-                    "satisfiable; --smtlib DIR writes the query"
-                )
-        return False
-
     def cvc5_proves_each_conjunct(
         self, obligation: ProofObligation, strategy: ProofStrategy
     ) -> bool:
@@ -1033,18 +760,6 @@ class Prover:
         )
         return done, self.settings.seeds
 
-    def obligation_file_name(self, obligation: ProofObligation) -> str:
-        """Return a file name that is unique to the obligation, even where file names ignore
-        case."""
-        conditions = self.conditions
-        every = (
-            *conditions.obligations,
-            *map(conditions.implied_invariant_obligation, conditions.invariants),
-        )
-        return unique_file_names([c.name for c in every], lambda x: re.sub("[/ ]", "-", x))[
-            obligation.name
-        ]
-
     def export_smtlib(self, obligation: ProofObligation, strategy: ProofStrategy) -> None:
         """Write the queries of an obligation as SMT-LIB files, if that was requested."""
         if self.settings.smtlib is None:
@@ -1054,24 +769,6 @@ class Prover:
         self.write_smtlib_files(
             obligation, strategy.lemmas, map(lowering.signature.to_smtlib, problems)
         )
-
-    def write_smtlib_files(
-        self, obligation: ProofObligation, lemmas: Sequence[str], queries: Iterable[str]
-    ) -> None:
-        if self.settings.smtlib is None:
-            return
-        self.settings.smtlib.mkdir(parents=True, exist_ok=True)
-        for number, text in enumerate(queries):
-            name = self.obligation_file_name(obligation) + (f"-{number}" if number else "")
-            head = [
-                f"; {obligation.name}, of {self.conditions.proof.protocol.__name__}",
-                f"; lemmas: {', '.join(lemmas) or 'none'}; expected: unsat",
-                "(set-info :smt-lib-version 2.6)",
-                "(set-info :status unsat)",
-                "(set-logic ALL)",
-            ]
-            file = self.settings.smtlib / f"{name}.smt2"
-            file.write_text("\n".join(head) + f"\n{text}(check-sat)\n", encoding="utf-8")
 
 
 def _versions_of(
@@ -1107,15 +804,6 @@ def _describe_undefined(e: n.Expr) -> str:
 def _describe_solver_counterexample(sizes: Iterable[tuple[str, int]]) -> str:
     where = ", ".join(f"{sort}={size}" for sort, size in sizes if "/" not in sort)
     return f"{NOT_INDUCTIVE}: the solver has found a counterexample{f' with {where}' * bool(where)}"
-
-
-CVC5_RESOURCES = 60_000
-CVC5_OPTION_SETS: tuple[tuple[tuple[str, str], ...], ...] = (
-    (),
-    (("enum-inst", "true"),),
-    (("finite-model-find", "true"),),
-)
-"""The cvc5 options to try in turn, each for ``CVC5_RESOURCES`` of cvc5's resource units."""
 
 
 OWN_PATTERNS = (("user-pat", "interleave"),)

@@ -6,7 +6,6 @@ if that does not finish the proof. When it has no further draft, it returns its 
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import closing
 from functools import wraps
@@ -86,7 +85,7 @@ def _prove(subject: ProofSubject, draft: Draft) -> ProofResult:
     if not draft.is_shortcut:
         is_open = bool(result.unproved) and not result.witnesses.broken
         subject.open_draft = (draft.source, result) if is_open else None
-    if result.unproved and settings.deadline_s and time.monotonic() >= settings.deadline_s:
+    if result.unproved and settings.is_late:
         raise TimeoutError
     return result
 

@@ -39,6 +39,7 @@ from ...induction.obligations.refinement import add_refinement_obligations
 from ...induction.proof_scope import ProofScope, compute_proof_scope
 from ...induction.records.files import read_inherited_record, read_own_record
 from ...induction.records.format import Record
+from ...induction.solving.base_prover import BaseProver
 from ...induction.solving.cache import CachedProof, ProofCache
 from ...induction.solving.prover import (
     TIME_LIMIT,
@@ -302,8 +303,10 @@ def prove(
     solver = Solver(settings, cache, locked, record_result)
     solved = Solved(Prover(conditions, settings), {}, Record())
     if not (found.broken or found.false):
-        replayed = None if selection or least else solver.replay(conditions)
-        solved = replayed or solver.solve(conditions, obligations, memory, is_refuted)
+        if selection or least:
+            solved = solver.solve(conditions, obligations, memory, is_refuted)
+        else:
+            solved = solver.solve_whole(conditions, memory, is_refuted)
         solved = solved._replace(results=inherited | solved.results)
     prover, results, conditions = solved.prover, solved.results, solved.prover.conditions
     styles = _list_styles(conditions, results.values())
@@ -387,7 +390,7 @@ def _results_for_inherited_invariants(
 
 
 def cross_check_encodings_with_python(
-    prover: Prover,
+    prover: BaseProver,
     results: Collection[ObligationResult],
     found: NonVacuityEvidence,
     earlier: EarlierComparisons | None = None,
@@ -433,7 +436,7 @@ def _obligations_needing_solver(
 
 
 def _classify_logic_fragment(
-    prover: Prover, obligations: Iterable[ProofObligation], results: Iterable[ObligationResult]
+    prover: BaseProver, obligations: Iterable[ProofObligation], results: Iterable[ObligationResult]
 ) -> LogicFragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from ...induction.argument.prover import ArgumentProver
 from ...induction.bounded.cores import OnDemand
 from ...induction.obligations.proof_obligations import ProofObligation, VerificationConditions
+from ...induction.provers import can_be_searched, is_worth_searching
 from ...induction.records.files import RecordCache
 from ...induction.records.format import Parts, Record
+from ...induction.solving.base_prover import BaseProver
 from ...induction.solving.cache import CachedProof, CachedProofs, ProofCache
 from ...induction.solving.prover import (
     ObligationResult,
@@ -28,11 +31,15 @@ CACHE_WRITE_INTERVAL_S = 5.0
 """How often newly proved obligations are written to the cache, so an interruption loses little."""
 
 
+Prove = Callable[[Callable[[ObligationResult], None]], dict[str, ObligationResult]]
+"""Runs a prover, which reports each result to the given function."""
+
+
 class Solved(NamedTuple):
     """The ``results``, the ``prover`` that has their formulas, and the proof's ``record``. With
     ``ProverSettings.lock`` that has only what this run has proved."""
 
-    prover: Prover
+    prover: BaseProver
     results: dict[str, ObligationResult]
     record: Record
 
@@ -58,17 +65,36 @@ class Solver(NamedTuple):
             return self._solve_by_search(conditions, obligations, store, memory)
         cores = OnDemand(conditions, cache=self.cache)
         prover = Prover(conditions, self.settings, memory, cores, failures=store.read_failures())
-        return Solved(prover, self._run(prover, obligations, store, is_refuted), Record())
+        results: dict[str, ObligationResult] = {}
+        try:
+            results = self._run(partial(prover.prove, obligations, is_refuted=is_refuted), store)
+        finally:
+            if not (results and all(x.status.holds for x in results.values())):
+                store.write_failures(prover.failures)
+        return Solved(prover, results, Record())
 
-    def replay(self, conditions: VerificationConditions) -> Solved | None:
-        """Prove a whole ``Proof`` with triggers as a written argument is proved, since only that
-        prover has instances. Return None if there is no such record, and none is to be made, or if
-        an obligation stays open: the proof's own prover may do better, and explains a failure."""
-        proof, is_new = conditions.proof, self.settings.lock
-        is_plain = not (conditions.is_argument or conditions.premises or conditions.inherited)
-        if not (is_plain and (is_new or self.locked.queries)):
-            return None
-        own = self._replace(settings=replace(self.settings, most_open=0, thorough=is_new))
+    def solve_whole(
+        self,
+        conditions: VerificationConditions,
+        memory: CachedProofs,
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
+    ) -> Solved:
+        """Prove all obligations. A ``Proof`` with triggers goes to the search first if it has a
+        record or is to get one, and last if its hints leave something undecided. If the search
+        fails, the result is that of the hints."""
+        is_new = self.settings.lock
+        if can_be_searched(conditions) and (is_new or self.locked.queries):
+            if replayed := self._search_whole(conditions, thorough=is_new):
+                return replayed
+        solved = self.solve(conditions, conditions.obligations, memory, is_refuted)
+        unproved = [x for x in solved.results.values() if not x.status.holds]
+        if is_worth_searching(conditions, solved.prover.settings, unproved):
+            return self._search_whole(conditions, thorough=True) or solved
+        return solved
+
+    def _search_whole(self, conditions: VerificationConditions, *, thorough: bool) -> Solved | None:
+        proof = conditions.proof
+        own = self._replace(settings=replace(self.settings, most_open=0, thorough=thorough))
         store = ProofCache(proof, enabled=self.cache, by_search=True)
         conditions = replace(conditions, by_search=True)
         with suppress(TooManyOpenError):
@@ -95,21 +121,14 @@ class Solver(NamedTuple):
             self.report(result)
 
         try:
-            results = self._replace(report=report)._run(prover, obligations, store)
+            results = self._replace(report=report)._run(partial(prover.prove, obligations), store)
         finally:
             new |= {x: {} for x in prover.vain_implications if not new.get(x)}
             kept.add({k: x for k, x in new.items() if x != known.get(k)})
         return Solved(prover, results, Record(new if self.settings.lock else known | new))
 
-    def _run(
-        self,
-        prover: Prover,
-        obligations: Sequence[ProofObligation],
-        store: ProofCache,
-        is_refuted: Callable[[Sequence[str]], bool] | None = None,
-    ) -> dict[str, ObligationResult]:
+    def _run(self, prove: Prove, store: ProofCache) -> dict[str, ObligationResult]:
         written_s, unwritten = time.monotonic(), dict[str, CachedProof]()
-        results: Mapping[str, ObligationResult] = {}
 
         def save(result: ObligationResult) -> None:
             nonlocal written_s
@@ -123,9 +142,6 @@ class Solver(NamedTuple):
                     written_s = time.monotonic()
 
         try:
-            results = prover.prove(obligations, save, is_refuted)
+            return prove(save)
         finally:
             store.add_proofs(unwritten)
-            if not (results and all(x.status.holds for x in results.values())):
-                store.write_failures(prover.failures)
-        return {**results}

@@ -16,7 +16,7 @@ from ballotproof.model_check.commands import prove as prove_command
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.induction.bounded.cti import _CtiShrinker
 from ballotproof.model_check.induction.bounded.finite_instance import SolverCounterexample
-from ballotproof.model_check.induction.solving import prover
+from ballotproof.model_check.induction.solving import base_prover, prover
 
 EMPTY = str(Path(__file__).with_name("empty.py"))
 SHOWN = str(Path(__file__).with_name("shown.py"))
@@ -49,9 +49,9 @@ def test_a_false_axiom_or_a_dead_action_is_not_proved(
 def test_solvers_that_disagree_end_in_70(jobs: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """cvc5, or what stands for it here, finds satisfiable what Z3 has refuted."""
     monkeypatch.setattr(
-        prover, "solve_with_cvc5", lambda *_, **__: SolverResult(SolverAnswer.SATISFIABLE)
+        base_prover, "solve_with_cvc5", lambda *_, **__: SolverResult(SolverAnswer.SATISFIABLE)
     )
-    for module in (prover, prove_command):
+    for module in (base_prover, prover, prove_command):
         monkeypatch.setattr(module, "cvc5_version", lambda: "planted")
     options = ["--solver", "both", "--jobs", jobs, "--no-cache"]
     code, text = run("prove", "consensus", *options)
