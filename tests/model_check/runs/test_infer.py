@@ -137,7 +137,7 @@ def test_a_history_variable_is_added_written_and_checked(tmp_path, monkeypatch):
 def test_a_second_run_continues_from_the_lemmas_of_the_first(tmp_path, monkeypatch):
     file = shutil.copy(CASES / "epochs.py", tmp_path / "resumed_epochs.py")
 
-    def stop(*_):
+    def stop(*_, **__):
         raise TimeoutError
 
     with monkeypatch.context() as patch:
