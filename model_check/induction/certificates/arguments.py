@@ -15,15 +15,15 @@ from itertools import product
 from ...backends.fol import terms as t
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Term
-from ..argument.instantiation import any_element
+from ..argument.instantiation import GroundInstance, any_element
 from ..argument.opaque_helpers import MEANINGS
 from ..argument.orders import is_order
 from ..argument.search import ALL_TERMS, MODELS, THOUSAND, WITNESSES, ProofSearch, ProvedSubgoal
 from ..obligations.names import is_primed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from ..records.format import Parts
-from ..solving.prover import RESOURCES, ProverSettings
 from ..solving.queries import Query
+from ..solving.results import RESOURCES, Problem, ProverSettings
 from ..solving.strategies import BY_DEPTH
 from .checker import Premises, TermTable
 from .cuts import GOAL, join_refutations
@@ -40,6 +40,19 @@ BY_MODELS = 20_000
 """The effort for choosing instances by models, where Z3's own proof does not give them."""
 
 
+class _Replay(ProofSearch):
+    """Takes the instances of a record without asking Z3, since the ground prover must refute them
+    anyway."""
+
+    def _confirm(
+        self, claim: ProvedSubgoal, problem: Problem, instances: Sequence[GroundInstance]
+    ) -> bool:
+        if claim.recorded is None:
+            return super()._confirm(claim, problem, instances)
+        self.proved.append(claim._replace(instances=[(x, True) for x in instances]))
+        return True
+
+
 def refute_by_subgoals(
     instantiators: Instantiators,
     obligation: ProofObligation,
@@ -48,14 +61,28 @@ def refute_by_subgoals(
     resources: int,
     record: Parts,
 ) -> list[Step] | None:
-    """Refute the premises that stand for one query of an obligation."""
+    """Refute the premises that stand for one query of an obligation. Only if the record does not
+    suffice is Z3 asked which of its parts are stale, and at last it is left out."""
+    attempt = partial(_refute_after_search, instantiators, obligation, query, premises, resources)
+    searches = [partial(x, record=record) for x in (_Replay, ProofSearch) if record]
+    return next((x for x in map(attempt, (*searches, ProofSearch)) if x is not None), None)
+
+
+def _refute_after_search(
+    instantiators: Instantiators,
+    obligation: ProofObligation,
+    query: Query,
+    premises: Premises,
+    resources: int,
+    new_search: Callable[..., ProofSearch],
+) -> list[Step] | None:
     main, own = instantiators(BY_DEPTH), obligation.property_name
     after = {x: f for x, f in query.hypotheses.items() if is_primed(x)}
     lowering, is_definedness = main.translate.lowering, obligation.part is ObligationKind.DEFINED
     cases = [] if is_definedness else main.translate.action_cases(obligation)
     case = cases[query.case] if cases else None
     start = partial(
-        ProofSearch,
+        new_search,
         lambda style: instantiators(style).translate.lowering,
         replace(query, hypotheses={x: f for x, f in query.hypotheses.items() if x not in after}),
         ProverSettings(resources=resources),
@@ -65,7 +92,6 @@ def refute_by_subgoals(
         division=None if is_definedness else lowering.hints_of(own, case),
         later={x: partial(after.__getitem__, x) for x in after},
         induction=lowering.induction_of(obligation),
-        record=record,
     )
     searches = (start(seed=x) for x in range(SEEDS))
     if (search := next((x for x in searches if x.run() is None), None)) is None:

@@ -1,8 +1,8 @@
 """Produce the certificate of a proof that the prover has completed. Nothing here is trusted.
 
-For each obligation, the prover's result says which lemmas sufficed and in which style. Z3 is asked
-again for the instances of quantifiers that it needs, and the ground prover derives a contradiction
-from those in the rules of the checker.
+The ground prover derives a contradiction, in the rules of the checker, from instances of
+quantifiers. A proof by the search has those in its record (:mod:`.arguments`). For one by triggers,
+Z3 is asked for them, with the lemmas and the style of the prover's result.
 """
 
 from __future__ import annotations
@@ -199,14 +199,9 @@ class _RefutationProducer:
         if self.style.by_depth:
             if (whole := query(self.statement.translate)) is not None:
                 each = partial(self.quantifier_instantiator_for, by_tags=False)
-                parts = self.record.get(
-                    self.statement.lowering.name_in_record(obligation, whole), {}
-                )
-                attempt = partial(
-                    refute_by_subgoals, each, obligation, whole, premises, self.resources
-                )
-                steps = attempt(parts) if parts else None
-                return attempt({}) if steps is None else steps
+                name = self.statement.lowering.name_in_record(obligation, whole)
+                parts = self.record.get(name, {})
+                return refute_by_subgoals(each, obligation, whole, premises, self.resources, parts)
         elif self.style.by_positions:
             if (whole := query(self.statement.translate)) is not None:
                 return self.refute_each_conjunct(whole, premises, obligation.property_name)
