@@ -7,7 +7,7 @@ from collections.abc import Callable
 from ..proving.proof_answer import Proving
 from ..proving.proof_subject import ProofSubject
 from . import stage_modules as stages
-from .names import AGAIN, ARGUMENT, CONTRACT, FROM_BASE, GIVEN, PROOF, THEOREM
+from .names import AGAIN, ARGUMENT, CONTRACT, FROM_BASE, GIVEN, MAJORITIES, PROOF, THEOREM
 from .stage import PROOF_GRACE_S, Outcome, Stage, Turn
 
 PROVE: tuple[Stage[Proving], ...] = (
@@ -30,9 +30,9 @@ FIND_PROOF = (
     _stage("checking the last proof", lambda: stages.last_proof.run),
     _stage("reading the protocol", lambda: stages.refusals.refuse_unreadable_code),
     _stage("adapting the base's lemmas", lambda: stages.given_lemmas.adapt_quorums),
-    _stage("looking for a bug", lambda: stages.bug_search.before_proof),
-    _stage("trying the base's lemmas for majorities", lambda: stages.majorities.run),
     _stage("replaying the base's proof", lambda: stages.base_record.run),
+    _stage("looking for a bug", lambda: stages.bug_search.before_proof),
+    _stage(MAJORITIES, lambda: stages.majorities.run),
     _stage(FROM_BASE, lambda: stages.log_theorem.start_from_base),
     _stage(THEOREM, lambda: stages.log_theorem.run),
     _stage("generating routine lemmas", lambda: stages.plumbing.run),
@@ -45,5 +45,5 @@ FIND_PROOF = (
         always=True, is_optional=True
     ),
 )
-"""For a protocol without a written proof. The first stage with a verdict ends the plan. Those for
-majorities and for the theorem postpone themselves if a later one is likely to be quicker."""
+"""For a protocol without a written proof. The first stage with a verdict ends the plan. A stage
+postpones itself if a later one is likely to be quicker."""

@@ -60,6 +60,11 @@ def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     return Open("the base's lemmas do not suffice")
 
 
+def counts_votes(subject: ProofSubject) -> bool:
+    sorts = (x for x in sorts_of(subject.start.proof.protocol) if issubclass(x, QuorumOf))
+    return any(_list_counting_actions(subject.given.conditions, x.base().__name__) for x in sorts)
+
+
 def _declare_majorities(sort: type) -> Override:
     line = f"    {DECLARATION} = {Majorities.__name__}({sort.__name__})"
     homes = {Majorities.__name__: LANGUAGE, sort.__name__: sort.__module__}
