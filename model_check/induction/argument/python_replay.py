@@ -42,7 +42,7 @@ from .explanation import find_partial_expression
 from .goals import Subgoal
 from .small_world import SmallWorld
 
-__all__ = ["WorldReader", "find_gap", "is_true_counterexample"]
+__all__ = ["WorldReader", "find_gap", "is_true_counterexample", "set_constant"]
 
 RAISING = n.Unwrap | n.SeqItem | n.Div | n.Mod
 """The definedness of other expressions may be a condition of their encoding, and not an error."""
@@ -163,6 +163,13 @@ def _take(
         yield after
 
 
+def set_constant(codec: Codec, name: str, sort: ir.Sort, encoded: Value) -> None:
+    value = codec.decode(sort, encoded)
+    if isinstance(sort, ir.MapSort):
+        value = Map(dict(zip(codec.map_keys_as_objects(sort), value, strict=True)))
+    codec.universe.constants[name] = value
+
+
 class WorldReader:
     """Reads the model of a world as Python objects. What the query does not mention is empty, or
     the first value of its type. ``codec`` has the world's sorts, quorums and constants."""
@@ -177,10 +184,7 @@ class WorldReader:
             symbolic = encoder.evaluator.evaluate(
                 n.Constant(name, sort), SymbolicEnvironment({}, {})
             )
-            value = codec.decode(sort, self.read(symbolic, sort))
-            if isinstance(sort, ir.MapSort):
-                value = Map(dict(zip(codec.map_keys_as_objects(sort), value, strict=True)))
-            universe.constants[name] = value
+            set_constant(codec, name, sort, self.read(symbolic, sort))
 
     def read_state(self) -> Snapshot:
         with self.codec.universe:

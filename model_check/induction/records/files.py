@@ -93,7 +93,8 @@ def read_inherited_record(proof: Proof, base: Proof | None = None) -> Record:
     found = [*_list_inherited_records(proof)]
     if base is not None and (own := read_own_record(base)) is not None:
         found.append(own)
-    return Record({k: x for record in reversed(found) for k, x in record.queries.items()})
+    queries = {k: x for record in reversed(found) for k, x in record.queries.items()}
+    return Record(queries, next((x.branches for x in found if x.branches), {}))
 
 
 def _list_inherited_records(proof: Proof) -> Iterator[Record]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
 import msgspec
 
@@ -16,6 +16,7 @@ __all__ = [
     "FORMAT",
     "MOST_BYTES",
     "MOST_STEPS",
+    "BranchStep",
     "Part",
     "Parts",
     "Record",
@@ -49,10 +50,23 @@ Parts = Annotated[dict[Text, Part], msgspec.Meta(max_length=MOST_PARTS)]
 tried in vain."""
 
 
+class BranchStep(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A step that enters a branch of an ``action`` (:mod:`..validation.recorded_steps`). ``sorts``
+    has the size of each sort, or the members of each of its subsets."""
+
+    action: Text
+    sorts: dict[Text, int | list[list[int]]]
+    state: list[Any]
+    arguments: list[Any]
+    constants: dict[Text, Any] = {}
+
+
 class Record(msgspec.Struct, frozen=True, omit_defaults=True):
-    """What is kept of one proof: its ``queries``, by their names."""
+    """What is kept of one proof: its ``queries``, by their names, and the steps with which its
+    ``branches`` are compared with plain Python."""
 
     queries: dict[Text, Parts] = {}
+    branches: Annotated[dict[Text, BranchStep], msgspec.Meta(max_length=MOST_PARTS)] = {}
 
 
 class _Header(msgspec.Struct):

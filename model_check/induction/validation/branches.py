@@ -9,12 +9,12 @@ compared. A branch that no small world enters is either shown to be dead, or rep
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import chain
 from typing import NamedTuple
 
-from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.errors import BallotproofError, SpecError, Unsupported
 from ...backends.codec import Codec
 from ...backends.fol import terms as t
 from ...backends.fol.solver import SolverAnswer, solve_with_z3
@@ -30,6 +30,7 @@ from ..argument.python_replay import WorldReader
 from ..argument.search import MODELS
 from ..argument.small_world import HIGH, LOW, Bounds
 from ..obligations.proof_obligations import VerificationConditions
+from ..records.format import BranchStep
 from ..solving.cache import JsonCache, hash_encoder_inputs
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import BY_DEPTH
@@ -40,6 +41,7 @@ from .finite_structure import Assignment, FormulaNotEvaluableError, Inconsistent
 from .formulas import FormulaValidator
 from .loop_replay import LoopReplay
 from .nearby_steps import NearbySteps, Step
+from .recorded_steps import read_instance, read_step, write_step
 from .state_encoding import StateEncoding
 
 __all__ = ["BranchCoverage", "compare_every_branch"]
@@ -61,6 +63,9 @@ TRIES_PER_GOAL, NEARBY_TRIES = 6, 20
 
 MANY_VOTERS, MOST_INTEGERS = 5, 4
 
+MISFITS = ArithmeticError, AssertionError, BallotproofError, LookupError, TypeError, ValueError
+"""What a step of a stale or forged record can raise."""
+
 Key = tuple[Branch, tuple[type, ...]]
 """What all inlined copies of a goal have in common."""
 
@@ -78,9 +83,13 @@ def compare_every_branch(
     *,
     cache: bool = False,
     seed: int = 0,
+    recorded: Mapping[str, BranchStep] = {},
+    keep: Callable[[dict[str, BranchStep]], None] | None = None,
 ) -> BranchCoverage:
     """Compare the actions in each of the ``encoders`` that a proof has used. With ``cache``, that
-    is not repeated while the formulas and the source files of the protocol stay the same.
+    is not repeated while the formulas and the source files of the protocol stay the same. The
+    solver is asked only for the branches that no ``recorded`` step enters. ``keep`` gets the steps
+    for a new record.
 
     **Errors** Disagreement, at the branch that the step was chosen for.
     """
@@ -90,8 +99,19 @@ def compare_every_branch(
         formulas = hash_encoder_inputs(conditions, conditions.spec.actions)
         styles = (repr(x.style) for x in encoders)
         key = hash_key_parts([hash_files(files), *map(str, files), formulas, *styles])
-    if (found := store.get(key)) is None:
-        store.put(key, found := _BranchSearch(conditions, encoders, seed).run())
+    if keep is None and (known := store.get(key)) is not None:
+        return known
+    search = _BranchSearch(conditions, encoders, seed, recorded.values())
+    try:
+        found = search.run()
+    except MISFITS:  # a recorded state may be one that Python cannot hold
+        if not recorded:
+            raise
+        found = (search := _BranchSearch(conditions, encoders, seed, ())).run()
+    store.put(key, found)
+    if keep is not None:
+        steps = (write_step(x.instance.codec, x.action, x.step) for x in search.proposed)
+        keep({f"{i:03}": x for i, x in enumerate(steps)})
     return found
 
 
@@ -163,8 +183,15 @@ def _begins(case: Case) -> Term:
 
 class _BranchSearch:
     def __init__(
-        self, conditions: VerificationConditions, encoders: Sequence[QueryEncoder], seed: int
+        self,
+        conditions: VerificationConditions,
+        encoders: Sequence[QueryEncoder],
+        seed: int,
+        recorded: Collection[BranchStep],
     ) -> None:
+        self._recorded = recorded
+        self.proposed: list[_Found] = []
+        """The steps of the solver or the record that enter a branch, before any variation."""
         self._conditions, self._encoders = conditions, encoders
         self._rng, self._failures, self._found = random.Random(seed), 0, list[_Found]()
         self._own = QueryEncoder(conditions, BY_DEPTH, BranchRecorder).with_other_hints(MODELS)
@@ -186,6 +213,7 @@ class _BranchSearch:
                 copies.setdefault(goal[:2], []).append((case, goal))
         first, *larger = self._list_worlds()
         for action, own in cases:
+            self._follow_record(action, own)
             self._search_world(action, own, first)
         left = [x for x in copies if x not in self._compared]
         self._wanted = {x: self._wanted[x] for x in left if not self._is_dead(copies[x])}
@@ -230,6 +258,18 @@ class _BranchSearch:
 
     def _list_open(self, case: Case) -> list[Goal]:
         return [x for x in case.goals if self._wanted.get(x[:2], 0) > 0]
+
+    def _follow_record(self, action: n.Action, cases: list[Case]) -> None:
+        for data in (x for x in self._recorded if x.action == action.name):
+            try:
+                instance = self._instance_of(read_instance(self._conditions, data))
+                step = read_step(instance.codec, action, data)
+            except MISFITS:
+                continue
+            for case in filter(self._list_open, cases):
+                entered = instance.list_entered(action, case, step, self._list_open(case))
+                for goal in (x for x in entered if self._wanted[x[:2]] > 0):
+                    self._compare_variations(_Found(instance, action, case, goal, step))
 
     def _search_world(self, action: n.Action, cases: list[Case], bounds: Bounds) -> None:
         for case in filter(self._list_open, cases):
@@ -294,6 +334,8 @@ class _BranchSearch:
             return None
 
     def _compare_variations(self, found: _Found) -> None:
+        if not (self.proposed and self.proposed[-1].step is found.step):
+            self.proposed.append(found)
         if found.goal.is_rewritten:  # a mistake may also show only with empty collections
             self._compare(found)
         for _ in range(TRIES_PER_GOAL):

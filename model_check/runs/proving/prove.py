@@ -330,7 +330,13 @@ def prove(
             branches = BranchCoverage()
             if not is_core:  # first, since it can say where a difference lies
                 encoders = [*map(prover.encoder_for_options, styles)]
-                branches = compare_every_branch(conditions, encoders, cache=cache)
+                branches = compare_every_branch(
+                    conditions,
+                    encoders,
+                    cache=cache,
+                    recorded=locked.branches,
+                    keep=solved.record.branches.update if settings.lock else None,
+                )
             validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
             validated = validated._replace(branches=branches)
         if is_closed or not is_argument:
