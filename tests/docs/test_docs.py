@@ -21,10 +21,8 @@ import shlex
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import nullcontext
 from dataclasses import replace
-from functools import reduce
 from pathlib import Path
 from types import ModuleType
 
@@ -37,18 +35,17 @@ from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.spec.lang import Model
 
 from .command import COLUMNS, UPDATE, run, run_here
+from .edits import KEEPS_EDITS, edit_above, save_python_above
 from .pages import (
     DOCS,
     GENERATED,
     ROOT,
     Session,
     agrees,
-    apply_diff,
     blocks,
     included,
     links,
     pages,
-    saved_files,
     sessions,
     texts,
 )
@@ -88,8 +85,6 @@ WORKED_EXAMPLES = {
     "how_to/slow": (),
     "how_to/variant": pytest.mark.slow,
 }
-KEEPS_EDITS = {"how_to/case_study"}
-"""The reader of any other guide undoes each edit after the command that follows it."""
 WITH_SESSIONS = [
     pytest.param(page, id=name_of(page))
     for page in pages()
@@ -209,30 +204,6 @@ def test_worked_example(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPat
         if UPDATE:
             figure.write_text(drawn, encoding="utf-8")
         assert figure.read_text(encoding="utf-8") == drawn, "UPDATE_GOLDEN=1 draws it again"
-
-
-def save_python_above(session: Session, folder: Path, *, with_edits: bool) -> None:
-    """Write the Python above the command into the files that the page tells the reader to save."""
-    above = [x for x in blocks(session.page) if x.line < session.line]
-    edits = [x.text for x in above if x.language == "diff" and with_edits]
-    for name, saved in saved_files(session.page, session.line).items():
-        text = reduce(lambda text, diff: apply_diff(diff, text), edits, saved)
-        (folder / name).write_text(text, encoding="utf-8")
-
-
-@contextmanager
-def edit_above(session: Session, folder: Path) -> Iterator[None]:
-    """Apply the ``diff`` block that directly precedes the command's block, and then undo it."""
-    *above, _ = (x for x in blocks(session.page) if x.line <= session.line)
-    if not above or above[-1].language != "diff":
-        yield
-        return
-    diff = above[-1].text
-    originals = {file: file.read_text(encoding="utf-8") for file in folder.rglob("*.py")}
-    (file,) = (file for file, text in originals.items() if apply_diff(diff, text) != text)
-    file.write_text(apply_diff(diff, originals[file]), encoding="utf-8")
-    yield
-    file.write_text(originals[file], encoding="utf-8")
 
 
 def announces_error(session: Session) -> bool:

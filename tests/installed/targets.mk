@@ -11,15 +11,15 @@ wheel: $(READY_DEV) kernels
 	$(BIN)/python -m build --wheel --no-isolation --outdir $(WHEEL)/dist >/dev/null
 
 # Install the wheel with the interpreter $(1) into the new environment $(2), and run there the
-# tests that the marker expression $(3) selects.
+# tests that the marker expression $(3) selects. As for a user, pip gets no extras and no pins.
 define test_wheel
 rm -rf $(2) && $(1) -m venv $(2) && \
-$(2)/bin/python -m pip --disable-pip-version-check install --quiet --constraint constraints.txt \
-	"$$(echo $(WHEEL)/dist/*.whl)[tla]" pytest pytest-xdist && \
-INSTALLED_ENVIRONMENT=$(2) $(BIN)/pytest --quiet --durations 5 -m "$(3)" tests/installed
+$(2)/bin/python -m pip --disable-pip-version-check install --quiet $(WHEEL)/dist/*.whl && \
+INSTALLED_ENVIRONMENT=$(2) $(BIN)/pytest --quiet --durations 5 -o faulthandler_timeout=3600 \
+	-m "$(3)" tests/installed
 endef
 
-test-wheel: wheel  ## install the wheel in a new environment, and run the README, the files of `new` and the CI guide there (three minutes)
+test-wheel: wheel  ## install the wheel in a new environment, and run the README, the guides and the files of `new` there (some minutes)
 	$(call test_wheel,$(PYTHON),$(WHEEL)/environment,not slow)
 
 test-wheel-versions: wheel  ## the same, with the slow cases, on Python 3.11 and 3.15, from PATH or made by micromamba (WHEEL_PYTHONS= names others)

@@ -12,6 +12,7 @@ PAGE = DOCS / "how_to" / "ci.md"
 
 def test_a_project_is_checked_as_the_guide_says(shell):
     text = PAGE.read_text(encoding="utf-8")
+    shell.install("pytest", "[tla]")
     shell.sample_less()
     shell.write("pyproject.toml", next(x.text for x in blocks(PAGE) if x.language == "toml"))
     commands = {x.command.split()[1]: x.command for x in sessions(PAGE)}

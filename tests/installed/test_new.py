@@ -7,7 +7,12 @@ import pytest
 
 from ..compatibility.samples import DATA
 from ..docs.pages import DOCS, ROOT
-from ..front_door import test_rewritten_asserts as asserts
+from ..front_door.rewritten_asserts import FILES
+
+
+@pytest.fixture(autouse=True)
+def with_pytest(shell):
+    shell.install("pytest")
 
 
 @pytest.mark.parametrize(
@@ -71,6 +76,6 @@ def test_node_code_that_runs_as_plain_python(shell):
 
 def test_code_whose_asserts_pytest_rewrites(shell):
     shell.sample_less()
-    for name, text in asserts.FILES.items():
+    for name, text in FILES.items():
         shell.write(name, text)
     assert "10 passed" in shell.run("pytest")

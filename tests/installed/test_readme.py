@@ -1,21 +1,20 @@
-"""The README's commands and files, with the installed package."""
+"""The README's example and the first check, with the installed package."""
 
-import re
-
-from ..docs.first_examples import LEASE, LEASE_TEST, README, VARIANT
-from ..docs.pages import texts
+from ..docs.first_examples import LEASE, LEASE_TEST, VARIANT
 
 
 def test_the_package_is_the_installed_one(shell):
     said = shell.run("python -c 'import ballotproof; print(ballotproof.__file__)'")
     assert "site-packages" in said
+    shell.install("pytest")
     assert "ballotproof-" in shell.run("pytest", code=5)  # its header names the plugin
 
 
-def test_its_first_command_passes(shell):
-    (check,) = re.findall(r"(?m)^ballotproof [^#\n]*", texts(README, "sh")[0])
-    shell.sample_less()
-    assert "passed" in shell.run(check)
+def test_nothing_optional_is_installed(shell):
+    for name in ("cvc5", "hypothesis", "pysat", "pytest", "tree_sitter", "trustme", "uvloop"):
+        assert "False" in shell.run(
+            f"python -c 'import importlib.util as u; print(bool(u.find_spec(\"{name}\")))'"
+        )
 
 
 def test_its_change_of_raft_is_refuted(shell):
@@ -29,6 +28,7 @@ def test_the_lock_of_the_first_check_is_refuted_repaired_and_proved(shell):
     assert "one_holder is false after 4 steps" in shell.run(check, code=12)
     shell.write("lease.py", LEASE)
     shell.write("test_lease.py", LEASE_TEST)
+    shell.install("pytest")
     assert "grant(c2)" in shell.run("pytest", code=1)
     shell.write("lease.py", LEASE.replace("+ 3", "+ 2 "))  # another size, for Python's cache
     assert "133 states" in shell.run(check)
