@@ -30,6 +30,7 @@ class Took:
     wall_s: float
     cpu_s: float
     peak_bytes: int
+    code: int = 0
 
 
 def run(
@@ -81,7 +82,8 @@ def run(
         said = " ".join(map(str, command))
         raise Failed(f"{said} ended with code {process.returncode}:\n{output[-2000:]}")
     unit = 1 if sys.platform == "darwin" else 1024
-    return Took(output, wall_s, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * unit)
+    cpu_s = usage.ru_utime + usage.ru_stime
+    return Took(output, wall_s, cpu_s, usage.ru_maxrss * unit, process.returncode)
 
 
 def ours(

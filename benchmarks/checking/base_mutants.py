@@ -80,6 +80,13 @@ def make_mutant(number: int) -> tuple[str, str]:
     turn, position = divmod(number, len(BASES))
     base, name = [*BASES.items()][position]
     text = inspect.getsource(import_module(f"ballotproof.spec.nodes.{base}"))
+    mutated, description = mutate_class(text, name, turn)
+    return re.sub(r"Holds\([^()]*\)", "Holds()", mutated), f"{base}.{description}"
+
+
+def mutate_class(text: str, name: str, turn: int) -> tuple[str, str]:
+    """Return a module's text with one change of a class, and a description. Each ``turn`` has
+    another change, in a fixed random order."""
     (cls,) = (x for x in ast.parse(text).body if isinstance(x, ast.ClassDef) and x.name == name)
     methods = [x for x in cls.body if isinstance(x, ast.FunctionDef)]
     changes = [(method.name, *x) for method in methods for x in list_changes(method)]
@@ -88,8 +95,7 @@ def make_mutant(number: int) -> tuple[str, str]:
     lines, last = text.splitlines(keepends=True), old.end_lineno or old.lineno
     changed = lines[old.lineno - 1][: old.col_offset] + new + lines[last - 1][old.end_col_offset :]
     lines[old.lineno - 1 : last] = [changed]
-    mutated = re.sub(r"Holds\([^()]*\)", "Holds()", "".join(lines))
-    return mutated, f"{base}.{method}: {ast.unparse(old)} -> {new}"
+    return "".join(lines), f"{method}: {ast.unparse(old)} -> {new}"
 
 
 def fails_in_samples(model: Model) -> bool:

@@ -41,7 +41,7 @@ IDLE_TIMEOUTS = 4
 DUE_REQUESTS = 2
 """So many are made in turn, since a request can leave the cluster unable to take the next."""
 PROMISES = 2
-"""So many of a node's promises are tried after one recovery."""
+"""The number of a node's promises that are tried after one recovery."""
 
 
 class Role:
