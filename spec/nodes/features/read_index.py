@@ -198,5 +198,6 @@ MODELS = [
 ]
 
 COMPANIONS = {
-    ReadIndex: {"promise": "ballotproof.spec.nodes.features._promises::every_server_reads"}
+    ReadIndex: {"promise": "ballotproof.spec.nodes.features._promises::every_server_reads"},
+    ReadIndexCluster: {"proof": "ballotproof.proofs.nodes.features.read_index"},
 }
