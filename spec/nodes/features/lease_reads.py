@@ -76,7 +76,9 @@ class LeaseReads(ReadIndex):
         return self.role == Role.LEADER and self.may_serve_read() and self.has_lease()
 
     def read(self) -> None:
+        """A local read takes a number too, or a late answer to the last one would count for it."""
         if self.may_read_locally():
+            self.number_read()
             self.is_reading, self.awaited = True, self.read_index()
             self.reply_if_applied()
         else:

@@ -20,9 +20,12 @@ from ballotproof.spec import broken
 from ballotproof.spec.lang.cluster import Cluster
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.leniency import as_in_host
+from ballotproof.spec.lang.node import hosted_by
 from ballotproof.spec.lang.nodes.extensions import find_extensions
 from ballotproof.spec.nodes import features, progress, raft
+from ballotproof.spec.nodes.features import lease_reads
 from ballotproof.spec.nodes.features.feature import Feature
+from ballotproof.spec.nodes.features.read_index import ReadAt
 from ballotproof.spec.nodes.raft_members import RaftMembers
 from ballotproof.spec.nodes.raft_snapshots import RaftSnapshots
 
@@ -197,6 +200,58 @@ def test_a_bug_of_the_disk_is_refuted_in_spite_of_its_record(tmp_path):
     text = next(x for x in BUGS if "flush_race" in x.stem).read_text("utf-8")
     code, said = run_on(text, tmp_path, "prove")
     assert code == 12, said
+
+
+class LateApply(features.LeaseReads, features.AsyncApply): ...
+
+
+class LateApplyCluster(raft.RaftCluster, Cluster[LateApply]): ...
+
+
+def test_a_read_under_a_lease_ignores_a_late_answer_to_the_read_before():
+    """The leader has yet to apply a write that a follower has already shown to its client."""
+    bounds = {"max_term": 1, "max_log": 2, "max_calls": 5, "max_time_ms": 1000}
+    model = replace(
+        lease_reads.MODELS[0],
+        protocol=LateApplyCluster,
+        sizes={raft.Id: 2, raft.Command: 2},
+        constants={**bounds, "ticks_ms": frozenset({50, 300})},
+    )
+    cluster, delivered = object.__new__(LateApplyCluster), set()
+    with model.universe(), hosted_by(cluster):
+        (leader, follower), (old, new) = raft.Id, raft.Command
+
+        def deliver():
+            while waiting := {*cluster.sent} - delivered:
+                delivered.add(envelope := min(waiting, key=repr))
+                cluster.receive(envelope[1], envelope[0], envelope[2])
+
+        def expire(node, timer, after_ms):
+            cluster.tick(after_ms, frozenset())
+            cluster.timeout(node, timer)
+            deliver()
+
+        def call(node, request):
+            cluster.request(node, request)
+            deliver()
+
+        cluster.init()
+        cluster.start(leader)
+        cluster.start(follower)
+        expire(leader, "timer", 300)
+        call(leader, raft.Submit(old))
+        expire(leader, "apply", 300)  # the lease ends too
+        call(leader, raft.Read())
+        (answer,) = (m for _, _, m in cluster.sent if isinstance(m, ReadAt))
+        call(leader, raft.Submit(new))
+        expire(follower, "apply", 50)
+        expire(leader, "timer", 50)
+        expire(follower, "apply", 50)
+        call(follower, raft.Read())
+        call(leader, raft.Read())
+        cluster.receive(leader, leader, answer)
+        expire(leader, "apply", 50)
+        assert {a: x for a, _, x in cluster.returns} == {0: old, 1: old, 3: new, 4: new}
 
 
 def test_each_feature_has_two_known_bugs_with_their_reports():
