@@ -300,7 +300,7 @@ def prove(
     own = read_own_record(proof) if locks else None
     inherits = locks and (is_argument or settings.lock)
     locked = own or (read_inherited_record(proof, related) if inherits else Record())
-    solver = Solver(settings, cache, locked, record_result)
+    solver = Solver(settings, cache, locked, record_result, is_inherited=own is None)
     solved = Solved(Prover(conditions, settings), {}, Record())
     if not (found.broken or found.false):
         if selection or least:

@@ -45,12 +45,14 @@ class Solved(NamedTuple):
 
 
 class Solver(NamedTuple):
-    """``locked`` is the record from the lock files. ``report`` gets each result as it arrives."""
+    """``locked`` is the record from the lock files, which ``is_inherited`` if the proof has none
+    of its own. ``report`` gets each result as it arrives."""
 
     settings: ProverSettings
     cache: bool
     locked: Record
     report: Callable[[ObligationResult], None]
+    is_inherited: bool = False
 
     def solve(
         self,
@@ -111,7 +113,8 @@ class Solver(NamedTuple):
         memory: CachedProofs,
     ) -> Solved:
         kept, new = RecordCache(conditions.proof, enabled=self.cache), dict[str, Parts]()
-        known = kept.read() | self.locked.queries
+        earlier, locked = kept.read(), self.locked.queries
+        known = locked | earlier if self.is_inherited else earlier | locked
         prover = ArgumentProver(
             conditions, self.settings, memory, uses_cache=self.cache, record=known
         )

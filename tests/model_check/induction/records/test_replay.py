@@ -214,3 +214,19 @@ def test_mutate_replays_the_record_of_the_unmutated_proof(folder, monkeypatch):
     code, said = run_here(["mutate", "relay.py", "--action=copy", "--jobs=1"], folder)
     assert (code, any(replays)) == (0, True), said
     assert re.search(r"m.stamp.site != site\)\n +still proved", said)
+
+
+def test_a_proof_continues_from_its_cache_where_the_inherited_record_is_stale(
+    folder, lock, searches
+):
+    """The first run replaces the empty instances that the subclass inherits."""
+    (folder / "relay.lock").write_text(re.sub(r'"steps":\[[^]]*]', '"steps":[]', lock), "utf-8")
+    prove(folder, LEMMAS, "--no-cache")
+    more = define("low", "all(m.stamp.number != -5 for m in self.notes)")
+    text = f"from relay import *\n\n\nclass More(Lemmas):{indent(more, '    ')}"
+    (folder / "more_relay.py").write_text(text, "utf-8")
+    for expects_search in (True, False):
+        searches.clear()
+        code, said = run_here(["prove", "more_relay.py", "--jobs=1", "--lock"], folder)
+        assert (code, bool(searches)) == (0, expects_search), said
+        (folder / "more_relay.lock").unlink()
