@@ -19,7 +19,7 @@ from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.candidate_model import _Description
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.runs.options import Options
-from ballotproof.model_check.runs.proving import core_search, proofs, prove
+from ballotproof.model_check.runs.proving import core_search, proof_answer, proofs, prove
 from ballotproof.model_check.runs.proving.core_failures import find_handler, format_core_run
 from ballotproof.model_check.runs.proving.proof_report import format_proof_report
 from ballotproof.model_check.runs.proving.proofs import ProofRun
@@ -174,7 +174,8 @@ LATE_BUG = NEXT, f"{NEXT}, announced=t.announced + (1 if t.question == 19 else 0
 def answer_for_turn(old, new, monkeypatch, folder):
     edit(turn, inspect.getsource(turn).replace(old, new), folder, monkeypatch)
     proof = replace(instantiate(host, lemmas)[-1].TURN_PROOF, contract_tests=())
-    monkeypatch.setattr(proofs, "is_shipped_core", lambda _: True)
+    for module in (proofs, proof_answer):
+        monkeypatch.setattr(module, "is_shipped_core", lambda _: True)
     monkeypatch.setattr(core_search, "SEARCH_S", 600.0)
     monkeypatch.setattr(core_search, "INSTANCE_STATES", 1500)
     found = replace(find_proofs("impl.raft/turn")[0], proof=proof)
