@@ -18,11 +18,12 @@ GALLERY = sorted(
 BASES = [
     *("nodes.abd", "nodes.lease", "nodes.multi_paxos", "nodes.paxos", "nodes.raft"),
     *("nodes.raft_members", "nodes.raft_register", "nodes.raft_snapshots"),
+    *("nodes.raft_members_snapshots", "impl.paxos.single_decree"),
 ]
 QUICK = ("nodes.lease", "nodes.paxos", "nodes.raft", "two_phase_commit_lemmas.py")
 
 
-def test_the_bases_have_records():
+def test_the_bases_and_the_small_core_have_records():
     assert {*BASES} <= {*SHIPPED}
 
 
