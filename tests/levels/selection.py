@@ -9,7 +9,8 @@ from .durations import function_of
 TRUSTED = tuple(
     f"tests/{x}/"
     for x in (
-        *("agree", "soundness", "spec/lang", "spec/nodes", "model_check/backends/fol"),
+        *("agree", "diagnostics", "soundness", "spec/lang", "spec/nodes"),
+        "model_check/backends/fol",
         *("model_check/discovery", "model_check/frontend", "model_check/induction/certificates"),
         *("model_check/induction/obligations", "model_check/induction/validation"),
         *("model_check/runs/contract", "model_check/runs/stages", "model_check/validation"),
@@ -22,6 +23,9 @@ TRUSTED_S, OTHER_S = 0.35, 0.08
 """The recorded time that a test function gets in `make test`, in those folders and elsewhere."""
 CI_S, CRITICAL_S = 0.35, 3
 """The same in CI, for any function and for a critical one."""
+TABLE_S, ROW_S, CI_ROW_S = 6, 0.1, 0.15
+"""In those folders, a function also gets this much time for its cases that are this short, in
+`make test` and in CI. Such a case is usually the only test of one refusal."""
 
 
 @dataclass(frozen=True)
@@ -54,6 +58,11 @@ def fit_each_test(cases, limit_of, is_needed):
     return kept
 
 
+def fit_tables(cases, row_s):
+    rows = [x for x in cases if x.nodeid.startswith(TRUSTED) and x.seconds <= row_s]
+    return fit_each_test(rows, lambda _: TABLE_S, lambda _: False)
+
+
 def choose_quick(cases):
     """Each random test and each critical one has a case. A new test runs whole."""
 
@@ -61,10 +70,11 @@ def choose_quick(cases):
         return TRUSTED_S if case.nodeid.startswith(TRUSTED) else OTHER_S
 
     fitting = fit_each_test(cases, limit_of, lambda x: x.is_random or x.is_critical)
-    return fitting | {x for x in cases if x.is_new}
+    return fitting | fit_tables(cases, ROW_S) | {x for x in cases if x.is_new}
 
 
 def choose_for_ci(cases):
     """Each test has a case."""
     fitting = fit_each_test(cases, lambda x: CRITICAL_S if x.is_critical else CI_S, lambda _: True)
-    return fitting | {x for x in cases if x.nodeid.startswith(WHOLE_IN_CI)}
+    whole = {x for x in cases if x.nodeid.startswith(WHOLE_IN_CI)}
+    return fitting | fit_tables(cases, CI_ROW_S) | whole

@@ -40,7 +40,9 @@ def count_cases(cases):
 
 
 CASES = [
-    *make_cases("model_check/frontend/test_a.py::trusted", *[0.08] * 20, 2),
+    *make_cases("model_check/frontend/test_a.py::trusted", *[0.16] * 20, 2),
+    *make_cases("model_check/frontend/test_a.py::table", *[0.0625] * 100, 2),
+    *make_cases("model_check/frontend/test_a.py::ci_table", *[0.125] * 20),
     *make_cases("model_check/tla/test_a.py::edge", *[0.08] * 20),
     *make_cases("model_check/tla/test_a.py::long", 9, 4, 7),
     *make_cases("impl/test_a.py::random", 9, 4, is_random=True),
@@ -52,15 +54,15 @@ CASES = [
 
 def test_the_quick_level_has_each_random_and_critical_test_and_favours_the_trusted_code():
     chosen = choose_quick(CASES)
-    expected = {"trusted": 4, "edge": 1, "random": 1, "critical": 1, "new": 2, "sound": 1}
-    assert count_cases(chosen) == expected
+    expected = {"trusted": 2, "edge": 1, "random": 1, "critical": 1, "new": 2, "sound": 1}
+    assert count_cases(chosen) == expected | {"table": 96, "ci_table": 2}
     assert choose_quick(CASES[::-1]) == chosen
 
 
 def test_ci_has_a_case_of_each_test():
     chosen = choose_for_ci(CASES)
-    expected = {"trusted": 4, "edge": 4, "long": 1, "random": 1, "critical": 3, "new": 1}
-    assert count_cases(chosen) == expected | {"sound": 3}
+    expected = {"trusted": 2, "edge": 4, "long": 1, "random": 1, "critical": 3, "new": 1}
+    assert count_cases(chosen) == expected | {"sound": 3, "table": 96, "ci_table": 20}
     assert [x.seconds for x in chosen if "long" in x.nodeid] == [4]
     assert choose_for_ci(CASES[::-1]) == chosen
 

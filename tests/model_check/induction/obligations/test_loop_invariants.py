@@ -102,14 +102,20 @@ def test_an_outer_loop_cannot_share_the_values_of_an_inner_one():
         ("on_request, 2)", "on_request, 3)", r"names loop 3 of on_request\(\), which has 2"),
         ("(Ledger.round_up)", "('round_up')", "names no method"),
         ("power: int, rounds", "power: int, other: int, rounds", "other, which has no value"),
-        ("power: int, rounds", "power: int, limit: bool, rounds", "takes limit as bool, but"),
-        ("power: int, rounds", "power: int, visited: frozenset[int], rounds", "does not fit"),
         ("self.round_up(x))", "1)", "is for a loop that takes no invariant"),
     ],
 )
 def test_a_misuse_is_named(old, new, said):
     with pytest.raises(SpecError, match=said):
         list_open((old, new))
+
+
+@pytest.mark.critical
+def test_a_parameter_must_fit_its_loop():
+    wrong = {"limit: bool": "takes limit as bool, but", "visited: frozenset[int]": "does not fit"}
+    for parameter, said in wrong.items():
+        with pytest.raises(SpecError, match=said):
+            list_open(("power: int, rounds", f"power: int, {parameter}, rounds"))
 
 
 NESTED = "for v in self.heard:;\tk = 1;\twhile k < v.ballot + 2:;\t\tk *= 2;\tself.last += k"

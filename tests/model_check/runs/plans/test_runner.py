@@ -231,3 +231,10 @@ def test_an_open_verdict_keeps_what_a_stage_had_checked_before_its_time_ran_out(
     last = describe_stage(runner.records[-1])
     assert (last.status.value, last.covered) == ("cut short", ("sampled: 5 runs",))
     assert judge(runner.records, strict=strict).code is ExitCode.LIMIT
+
+
+def test_a_fault_is_told_to_the_supervisor_when_its_stage_returns(monkeypatch):
+    told = []
+    monkeypatch.setattr(stage_module, "tell_supervisor", lambda **news: told.append(news))
+    play("passed bug")
+    assert {"failures": [(ExitCode.SAFETY, "a bug")]} in told

@@ -96,6 +96,12 @@ def test_only_a_pass_is_taken_from_another_process(monkeypatch):
     assert turn.covered == ["contract"]
 
 
+def test_no_stage_runs_ahead_with_one_job(monkeypatch):
+    monkeypatch.setattr(ahead, "forked_pool_calling", Mock())
+    subject = new_subject({"is_compiled": True, "ahead": {}})
+    assert (type(ahead.start(subject, new_turn())), subject.ahead) == (NotApplicable, {})
+
+
 @pytest.mark.parametrize(
     ("script", "sampled", "outcome"),
     [

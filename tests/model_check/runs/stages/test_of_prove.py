@@ -19,6 +19,7 @@ from ballotproof.model_check.runs.stages import (
     given_lemmas,
     last_proof,
     log_theorem,
+    plumbing,
     proof,
     refusals,
 )
@@ -328,3 +329,9 @@ def test_an_urgent_notice_of_another_argument_is_shown_at_once(is_urgent, theore
     subject, turn = proof_subject(), new_turn({THEOREM: log_theorem.NO_LOG})
     assert log_theorem.announce_other_argument(subject, turn) == Passed("it has no log")
     assert (subject.status.show.called, subject.status.notice is None) == (is_urgent, is_urgent)
+
+
+def test_routine_lemmas_are_generated_only_for_node_code():
+    subject = proof_subject({"is_node_code": False})
+    assert isinstance(plumbing.run(subject, new_turn()), NotApplicable)
+    subject.begin_phase.assert_not_called()

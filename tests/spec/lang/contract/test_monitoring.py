@@ -1,0 +1,91 @@
+"""The monitor of order on scripted outputs, and the invariants that a contract adds or removes."""
+
+from dataclasses import replace
+
+import pytest
+
+from ballotproof.spec.lang.contract.monitoring import monitored
+from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.nodes.variants import cluster_for
+from ballotproof.spec.lang.protocol import methods_of
+from ballotproof.spec.nodes.raft import Raft, RaftCluster
+
+from ....agree.two_engines import compare, loaded
+
+pytestmark = pytest.mark.critical
+
+TEXT = """
+from ballotproof import *
+from ballotproof import Cluster, Node, ReplicatedLog
+class Id(Sort): ...
+class Command(Sort): ...
+@record
+class Put:
+    command: Command
+@record
+class Done:
+    index: int
+    command: Command | None
+@record
+class Skip:
+    count: int
+class Base(Node[Id, Done, Done]):
+    contract = ReplicatedLog(Put, Done, applied_count="applied").without("progress")
+    applied: int = 0
+    log: dict[int, Command | None] = {}
+    def on_request(self, request: Put) -> None:
+        if not self.applied:
+            self.log = {1: FIRST, 2: request.command}
+            self.applied = 2
+            self.output(Done(2, request.command))
+class C(Cluster[Base]):
+    restart = None
+MODELS = [Model(name="m", protocol=C, sizes={Id: 1, Command: 1})]
+"""
+TRANSFER = """
+class Variant(Base, Node[Id, Done | Skip, Done]):
+    def on_request(self, request: Put) -> None:
+        if self.applied == 0:
+            self.send(self.me, Skip(1))
+        elif self.applied == 1:
+            self.applied = 2
+            self.output(Done(2, request.command))
+    def on_message(self, sender: Id, message: Done | Skip) -> None:
+        if isinstance(message, Skip):
+            self.applied = max(self.applied, message.count)
+class C(Cluster[Variant]):
+"""
+
+
+def keeps_order(text, *, is_exact=False):
+    with loaded(text) as (model,):
+        cluster = monitored(model.protocol, ("order",), is_exact=is_exact)
+        found = compare(replace(model, protocol=cluster))
+    assert (found.states > 1, found.codes) == (True, set())
+    return not found.broken
+
+
+def test_a_node_may_skip_a_no_op_of_its_log_but_no_command():
+    assert keeps_order(TEXT.replace("FIRST", "None"))
+    assert not keeps_order(TEXT.replace("FIRST", "request.command"))
+
+
+def test_an_added_message_may_transfer_the_state_except_in_a_proof():
+    text = TEXT.replace("FIRST", "None").replace("class C(Cluster[Base]):\n", TRANSFER)
+    assert [keeps_order(text), keeps_order(text, is_exact=True)] == [True, False]
+
+
+def test_a_dropped_agreement_removes_the_invariant_that_the_base_has_written():
+    class Diverges(Raft):
+        contract = Raft.contract.without("agreement")
+
+    def has_it(cluster):
+        return "state_machine_safety" in methods_of(cluster, "invariant")
+
+    assert [has_it(RaftCluster), has_it(cluster_for(Diverges))] == [True, False]
+
+
+def test_a_contract_must_name_an_output_of_its_node():
+    text = TEXT.replace("FIRST", "None").replace("(Put, Done,", "(Put, Skip,")
+    with pytest.raises(SpecError, match="Skip, which is none of its outputs"):
+        keeps_order(text)
