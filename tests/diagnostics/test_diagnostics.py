@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import dis
 import re
 import string
 from pathlib import Path
@@ -15,8 +16,15 @@ from ..model_check.golden import check
 from .wrong import CASES, code_of, mistakes_in, relative
 
 
+def does_python_blame_the_condition() -> bool:
+    steps = dis.get_instructions("assert x")
+    return any(x.opname == "RAISE_VARARGS" and x.positions.col_offset for x in steps)
+
+
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.stem)
 def test_a_mistake_is_reported_in_full(case: Path) -> None:
+    if case.stem == "BP520" and not does_python_blame_the_condition():
+        pytest.skip("this Python, like 3.12.1, marks the whole of a failing `assert`")
     for error in mistakes_in(case):
         assert error.code == code_of(case)
         check(relative(error), str(case.with_suffix(".txt")))
