@@ -162,5 +162,6 @@ MODELS = [
 ]
 
 COMPANIONS = {
-    LeaseReads: {"promise": "ballotproof.spec.nodes.features._promises::leader_reads_locally"}
+    LeaseReads: {"promise": "ballotproof.spec.nodes.features._promises::leader_reads_locally"},
+    LeaseReadsCluster: {"proof": "ballotproof.proofs.nodes.features.lease_reads"},
 }
