@@ -272,8 +272,10 @@ def _literal(value: Any) -> str:
         case dict():
             return "{" + ",".join(f"{_literal(k)}:{_literal(x)}" for k, x in value.items()) + "}"
         case tuple() | list() | set() | frozenset() | deque():
-            items = "".join(f"{_literal(x)}," for x in value)
-            if isinstance(value, set | frozenset):
+            parts = [f"{_literal(x)}," for x in value]
+            is_set = isinstance(value, set | frozenset)
+            items = "".join(sorted(parts) if is_set else parts)
+            if is_set:
                 return f"frozenset({{{items}}})" if items else "frozenset()"
             forms = {list: "[%s]", deque: "deque([%s])"}
             return forms.get(type(value), "(%s)") % items

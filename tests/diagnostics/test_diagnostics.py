@@ -17,7 +17,7 @@ from .wrong import CASES, code_of, mistakes_in, relative
 
 
 def does_python_blame_the_condition() -> bool:
-    steps = dis.get_instructions("assert x")
+    steps = dis.get_instructions("assert x is None")
     return any(x.opname == "RAISE_VARARGS" and x.positions.col_offset for x in steps)
 
 
