@@ -46,8 +46,9 @@ ALLOWED = {
     "impl.refine": {"impl", "model_check", "spec"},
 }
 
-SAVED_PROOFS = {"proofs.replicated_log.nodes_raft"}
-"""These are as `prove --write` saves them, with absolute imports."""
+USERS_FILES = {"proofs.replicated_log.nodes_raft", "spec.broken.features"}
+"""These have absolute imports, as a user's files do: `prove --write` saves the first, and a reader
+copies the others from the lessons."""
 
 
 def within(module: str, part: str) -> bool:
@@ -114,7 +115,7 @@ def test_imports_point_along_the_road(room: str) -> None:
         package = parts[-1] == "__init__"
         module = ".".join(parts[:-1] if package else parts)
         source = path.read_text(encoding="utf-8")
-        if module in SAVED_PROOFS:
+        if any(within(module, x) for x in USERS_FILES):
             source = source.replace("from ballotproof.", "from " + "." * len(parts))
         found = violations(source, module, package=package)
         back += [f"{path.relative_to(PACKAGE)}:{violation}" for violation in found]
