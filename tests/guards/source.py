@@ -15,6 +15,9 @@ AREAS = {
     "contract": ("spec/lang/contract",),
     "discovery": ("model_check/discovery",),
 }
+TRANSLATED = {"spec/lang/contract/clauses.py"}
+"""The front end refuses a method that differs from its file, so any test would seem to catch a
+mutant of these. Edit them by hand instead."""
 
 
 class Guard(NamedTuple):
@@ -28,6 +31,8 @@ class Guard(NamedTuple):
 def list_guards(area):
     for path in sorted(x for folder in AREAS[area] for x in (ROOT / folder).rglob("*.py")):
         file = path.relative_to(ROOT).as_posix()
+        if file in TRANSLATED:
+            continue
         nodes = (x for x in ast.walk(ast.parse(path.read_bytes())) if isinstance(x, ast.If))
         for node in sorted(nodes, key=lambda x: x.lineno):
             if (condition := ast.unparse(node.test)) != "TYPE_CHECKING":

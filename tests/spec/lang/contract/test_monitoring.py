@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof.spec.lang.contract.monitoring import monitored
+from ballotproof.spec.lang.contract.monitoring import monitored, why_not_monitored
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.nodes.variants import cluster_for
 from ballotproof.spec.lang.protocol import methods_of
@@ -89,3 +89,22 @@ def test_a_contract_must_name_an_output_of_its_node():
     text = TEXT.replace("FIRST", "None").replace("(Put, Done,", "(Put, Skip,")
     with pytest.raises(SpecError, match="Skip, which is none of its outputs"):
         keeps_order(text)
+
+
+def test_a_snapshot_may_only_take_a_node_forward():
+    text = TEXT.replace("FIRST", "request.command").replace("Done, Done]", "Done, Done | Skip]")
+    text = text.replace("(Put, Done,", "(Put, Done, snapshot=Skip,")
+    last = "self.output(Done(2, request.command))"
+    assert keeps_order(text.replace(last, f"self.output(Skip(1)); {last}"))
+    back = f"self.output(Skip(1)); {last}; self.output(Skip(1))"
+    assert not keeps_order(text.replace(last, back))
+
+
+def test_a_cluster_that_changes_its_nodes_is_not_monitored():
+    text = TEXT.replace("FIRST", "None")
+    step = "@action\n    def forget(self, n: Id) -> None:\n        self.nodes[n].applied = 0"
+    reasons = []
+    for changed in (text, text.replace("restart = None", step)):
+        with loaded(changed) as (model,):
+            reasons.append(why_not_monitored(model.protocol, "order"))
+    assert reasons == [None, "the cluster's own steps may change its nodes"]
