@@ -48,13 +48,18 @@ class JointConsensus(Feature, RaftMembers):
         entry = self.log[change - 1] if change > 0 else None
         return entry.old if isinstance(entry, Joint) else frozenset()
 
+    def is_joint_at(self, index: int) -> bool:
+        change = self.last_change(index)
+        return change > 0 and isinstance(self.log[change - 1], Joint)
+
     def is_joint(self) -> bool:
-        return len(self.old_voters_at(len(self.log))) > 0
+        return self.is_joint_at(len(self.log))
 
     def is_quorum(self, servers: frozenset[Id]) -> bool:
         """A majority of both sets together would not do."""
         old = self.old_voters_at(len(self.log))
-        return super().is_quorum(servers) and (not old or 2 * len(servers & old) > len(old))
+        has_old = not self.is_joint() or 2 * len(servers & old) > len(old)
+        return super().is_quorum(servers) and has_old
 
     def has_left(self) -> bool:
         """An old voter may be the only server that can be elected, and complete the change."""
@@ -125,5 +130,6 @@ MODELS = [
 ]
 
 COMPANIONS = {
-    JointConsensus: {"promise": "ballotproof.spec.nodes.features._promises::change_completes"}
+    JointConsensus: {"promise": "ballotproof.spec.nodes.features._promises::change_completes"},
+    JointCluster: {"proof": "ballotproof.proofs.nodes.features.joint_consensus"},
 }

@@ -1,0 +1,81 @@
+"""The proofs of Raft's features are certified, combine, and cover no bug.
+
+`test_records.py` replays each of them from its lock file.
+"""
+
+import re
+from importlib import import_module
+
+import pytest
+
+from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.induction.proof_reuse import find_existing_proof
+from ballotproof.model_check.induction.records.files import read_own_record
+from ballotproof.spec.nodes import features
+
+from ..docs.command import run_here
+
+NAMES = [x for x in features.__all__ if x != "ProductionRaft"]
+PROVED = [getattr(features, x).__module__.removeprefix("ballotproof.spec.") for x in NAMES]
+
+
+@pytest.mark.parametrize("target", PROVED)
+def test_a_feature_names_its_proof_which_has_a_record_and_is_not_surveyed(target):
+    (found,) = find_proofs(target)
+    cluster = import_module(f"ballotproof.spec.{target}").MODELS[0].protocol
+    assert find_existing_proof(cluster) is found.proof
+    assert found.proof.slow
+    assert read_own_record(found.proof)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("target", PROVED)
+def test_a_feature_is_certified(target, tmp_path):
+    code, said = run_here(["prove", target, "--all", "--certify=out", "--jobs=1"], tmp_path)
+    assert (code, "certified: " in said) == (0, True), said
+
+
+WITH_A_BUG = """
+from ballotproof import lemma
+from ballotproof.proofs.nodes.features.{feature} import {lemmas}
+from ballotproof.spec.broken.features.{feature}_{bug} import {node}
+from ballotproof.spec.lang.cluster import Cluster
+
+
+class Buggy(Cluster[{node}]): ...
+
+
+class Lemmas({lemmas}, Buggy):
+    @lemma
+    def is_written(self) -> bool:
+        return True
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("feature", "bug", "node", "obligation"),
+    [
+        ("pre_vote", "forgets_vote", "ForgetsVoteNode", "timeout/votes_remembered"),
+        ("pipelining", "late_batch", "LateBatchNode", "receive/commit_in_log"),
+        ("snapshot_chunks", "mixed", "MixedChunksNode", "receive/snapshot_values_right"),
+        ("read_index", "too_early", "TooEarlyNode", "receive/rounds_served"),
+        (
+            "lease_reads",
+            "forgotten_promise",
+            "ForgottenPromiseNode",
+            "restart/promises_outlast_leases",
+        ),
+        ("joint_consensus", "left_at_election", "LeftAtElectionNode", "timeout/elections_won"),
+    ],
+)
+def test_a_bug_breaks_a_lemma_in_spite_of_the_record(feature, bug, node, obligation, tmp_path):
+    lemmas = find_proofs(f"nodes.features.{feature}")[0].proof.protocol.__name__
+    text = WITH_A_BUG.format(feature=feature, bug=bug, node=node, lemmas=lemmas)
+    (tmp_path / "mine.py").write_text(text, "utf-8")
+    code, said = run_here(["prove", "mine.py", f"--cell={obligation}", "--jobs=1"], tmp_path)
+    name = obligation.partition("/")[2]
+    assert code in (12, 14), said
+    assert re.search(rf"{name} +(false|not inductive)", said), said
