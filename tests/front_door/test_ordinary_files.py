@@ -20,6 +20,9 @@ DATA = Path(__file__).parents[1] / "data" / "internal_errors"
         ("prove other_languages.py", 0, "all 2 proofs hold"),
         ("prove unused_helper.py", 0, "proved for every size"),
         ("prove nested_tally.py", 14, "request/never_two: not inductive"),
+        pytest.param(  # its assumption excludes the instances with which inference begins
+            "prove ../byzantine_bugs/hotstuff.py", 12, "agreement", marks=pytest.mark.slow
+        ),
     ],
 )
 def test_a_verdict(line, code, said):

@@ -307,7 +307,8 @@ class Inference:
     ) -> Iterator[InstanceSizes]:
         """Yield the sizes of the models that the prover has found, and larger ones. A model need
         not be minimal, so one that is far larger than all instances comes last."""
-        known = [x.bounds for x in search.instances]
+        if not (known := [x.bounds for x in search.instances]):
+            return  # the assumptions have excluded each instance so far
         largest = max(known, key=lambda x: sum(x.sizes.values()))
         sizes = [dict(r.model_sizes) for r in (result.unproved if result else ()) if r.model_sizes]
         if result is not None and (broken := result.witnesses.broken) is not None:
