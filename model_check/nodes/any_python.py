@@ -115,7 +115,9 @@ class PythonChecks(DeterminismChecks):
         self.shared.watch_class(cls)
 
     def invoke(self, around: Surroundings | None, function: Callable[..., Any], *given: Any) -> Any:
-        return self.sandbox.run(around, function, *given)
+        self._loops.error = None
+        result = self.sandbox.run(around, function, *given)
+        return self._loops.confirm(result)
 
     def list_prints(self) -> list[str]:
         return "".join(self.sandbox.printed).splitlines()

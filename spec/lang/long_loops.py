@@ -11,11 +11,15 @@ import time
 from collections.abc import Callable, Hashable, Iterator
 from contextvars import ContextVar
 from itertools import count
+from typing import TypeVar
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
+from .source import called_from
 
 __all__ = ["LoopWatch", "further_iterations", "is_loop_limit", "loops_end"]
+
+T = TypeVar("T")
 
 LONGEST_LOOP = 1_000_000
 PATIENCE_S = 2.0
@@ -44,6 +48,14 @@ class LoopWatch:
 
     def __init__(self) -> None:
         self._suspects: set[Hashable] = set()
+        self.error: SpecError | None = None
+        """The last that was raised, which an ``except`` around the loop may have caught."""
+
+    def confirm(self, result: T) -> T:
+        """Return what a call has returned. **Errors** BP521 if the call has caught that."""
+        if self.error is not None:
+            raise self.error
+        return result
 
     def count_iterations(self, place: Hashable) -> Iterator[None]:
         """Yield once for each iteration that a loop may begin. **Errors** BP521 after those."""
@@ -54,7 +66,9 @@ class LoopWatch:
             is_late = (i < 256 or i % 64 == 0) and time.process_time() > deadline_s
             if is_late or (is_suspect and i == ROUNDS_OF_SUSPECT):
                 self._suspects.add(place)
-                raise Diagnostic.ENDLESS_LOOP.error(limit=min(i, ROUNDS_OF_SUSPECT))
+                limit = min(i, ROUNDS_OF_SUSPECT)
+                self.error = Diagnostic.ENDLESS_LOOP.error(called_from(), limit=limit)
+                raise self.error
             yield None
 
 

@@ -94,6 +94,17 @@ def test_an_endless_loop_behind_a_long_one_is_an_error(body, options, monkeypatc
     assert re.search(r"error\[BP521\].*\n +while message", said), said
 
 
+def test_an_endless_loop_is_an_error_although_it_is_caught(monkeypatch, tmp_path):
+    monkeypatch.setattr(long_loops, "PATIENCE_OF_PYTHON_S", 0.5)
+    first = "self.output(self.count_ticks(1000))"
+    lines = first, "try:", "    while message: pass", "except Exception:", "    pass"
+    text = (DATA / "long_loop.py").read_text("utf-8").replace(first, "\n        ".join(lines))
+    (tmp_path / "caught.py").write_text(text, "utf-8")
+    code, said = run_here(["check", "caught.py", "--jobs=1", "--no-grow"], tmp_path)
+    assert code == 65, said
+    assert re.search(r"error\[BP521\].*\n +while message", said), said
+
+
 @pytest.mark.parametrize("field", ["", "marks: list[int] = field(default_factory=list)"])
 def test_a_record_may_refer_to_its_own_class(field):
     text = (DATA / "linked_record.py").read_text(encoding="utf-8")
