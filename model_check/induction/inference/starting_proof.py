@@ -48,6 +48,8 @@ class StartingProof:
     may_drop_lemmas: bool = False
     """Whether a false lemma of the user's is replaced, as an inherited one always is."""
     models_on_other_networks: Sequence[Model] = ()
+    mixins: tuple[type[Protocol], ...] = ()
+    """The further classes of lemmas that it has besides those of ``inherited``."""
     """The user's models whose network is not the proof's, unless the user chose the latter."""
     overrides: Sequence[Override] = ()
     """The methods of the inherited proof that are adapted to the variant."""
@@ -220,7 +222,8 @@ def _add_lemmas_of_mixins(start: StartingProof, first: Proof) -> StartingProof:
                 }
                 last = (*dict.fromkeys((*own.last, *proof.last)),)
                 proof = replace(own, lemmas={**proof.lemmas, **joined}, last=last)
-            start, chosen = replace(start, proof=proof, bases=(*lemmas, mine)), [*chosen, known]
+            start = replace(start, proof=proof, bases=(*lemmas, mine), mixins=(*lemmas[1:],))
+            chosen.append(known)
     return start
 
 

@@ -40,7 +40,8 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
     if start.inherited is not None:
         lost = name_some([x for x in source.dropped if x in made.invariants])
         but = f", but for {lost}" if lost else ""
-        yield f"  has the lemmas of {start.inherited.protocol.__name__}{but}"
+        classes = ", ".join(x.__name__ for x in (start.inherited.protocol, *start.mixins))
+        yield f"  has the lemmas of {classes}{but}"
         if start.overrides:
             yield f"  adapted to the variant: {name_some([x.name for x in start.overrides])}"
         is_explained = made.log is not None and bool(made.log.failure)
