@@ -10,26 +10,37 @@ from typing import Any, TypeVar
 from ....spec.lang.trial import CannotTry, Trial
 from .variant_cluster import BrokenPromise, VariantCluster
 
-__all__ = ["try_promise"]
+__all__ = ["state_promise", "try_promise"]
 
 T = TypeVar("T")
 
 
-def try_promise(cluster: VariantCluster, promise: Callable[[Trial], None]) -> None:
-    """**Errors** BrokenPromise."""
-    passes = cluster.passes
+def state_promise(promise: Callable[[Trial], None]) -> str:
+    return " ".join((getdoc(promise) or promise.__name__).partition("\n\n")[0].split())
+
+
+def try_promise(
+    cluster: VariantCluster, promise: Callable[[Trial], None], kept: set[object]
+) -> None:
+    """Add the promise to ``kept`` if the trial gets far enough to expect something.
+
+    **Errors** BrokenPromise.
+    """
+    passes, trial = cluster.passes, ClusterTrial(cluster, state_promise(promise))
     with suppress(CannotTry):
-        promise(ClusterTrial(cluster, (getdoc(promise) or promise.__name__).partition("\n\n")[0]))
+        promise(trial)
     cluster.passes = passes
+    if trial.has_expected:
+        kept.add(promise)
 
 
 class ClusterTrial:
     """The :class:`Trial` of a ``VariantCluster``."""
 
     def __init__(self, cluster: VariantCluster, claim: str) -> None:
-        self._cluster, self._claim = cluster, " ".join(claim.split())
+        self._cluster, self._claim = cluster, claim
         self._ids, self._places = cluster.code.ids, cluster.code.places
-        self._passes = cluster.passes
+        self._passes, self.has_expected = cluster.passes, False
 
     @property
     def nodes(self) -> Mapping[Any, Any]:
@@ -78,5 +89,6 @@ class ClusterTrial:
         return bool(is_met())
 
     def expect(self, holds: object, otherwise: str) -> None:
+        self.has_expected = True
         if not holds:
             raise BrokenPromise(self._claim, otherwise)

@@ -84,14 +84,17 @@ def find_stall(
     *,
     suspects: Iterable[Suspect] = (),
     keep: Callable[[Stall], object] = lambda _: None,
+    kept: set[object] | None = None,
 ) -> Stall | None:
     """Run the recoveries, and report the share that is done. After those from random pasts,
     the first ``suspects`` that have a quorum are tried.
-    ``keep`` gets each stall at once, before it is shortened.
+    ``keep`` gets each stall at once, before it is shortened. ``kept`` gets each promise that a
+    trial has confirmed; the recoveries then end as soon as it has all.
 
     **Errors** UsageError if the code does not fit the test; HandlerFailed.
     """
-    goal = goal._replace(promises=tuple(partial(try_promise, promise=x) for x in goal.promises))
+    promises, confirm = goal.promises, partial(try_promise, kept=set() if kept is None else kept)
+    goal = goal._replace(promises=tuple(partial(confirm, promise=x) for x in promises))
     make = partial(VariantCluster, model, goal, client_request, base_roles)
     stalls: list[tuple[list[PlainStep], Aftermath, list[str]]] = []
     with model.universe(), keeping_random_state(), as_in_host():
@@ -99,7 +102,7 @@ def find_stall(
         confirmed = islice(_replay_suspects(make, suspects), MOST_CONFIRMED)
         last, limited = recoveries + MOST_CONFIRMED, list[str]()
         for done, (cluster, recovery) in enumerate(chain(futures, confirmed)):
-            if done >= last:
+            if done >= last or (kept is not None and kept.issuperset(promises) and not stalls):
                 break
             report(min(1, done / recoveries))
             past = [*cluster.steps]

@@ -20,6 +20,7 @@ from ....spec.lang.nodes.misplaced import NODE_SETTINGS
 from ....spec.lang.source import annotated_names, method_ast
 from ...answers.phrases import join_names
 from ...answers.variant_change import change_of, describe_difference
+from ...discovery.companions import is_feature
 from ...explore.system import UntestedChange, UnusedCodeWarning
 from .items import SAFETY, Items, list_properties, place_of
 
@@ -56,16 +57,21 @@ def list_idle_variants(protocol: type[Any]) -> Items:
 
 def list_properties_of_bases(protocols: Sequence[type[Any]]) -> Items:
     """Yield the properties of safety that the models of a variant's base are expected to have. A
-    cluster that extends none of the base's is about something else."""
+    cluster that extends none of the base's is about something else. With features, each shipped
+    class that the variant inherits counts as a base."""
     for protocol, role in ((x, role) for x in protocols for role in roles_of(x)):
         extended = {y for x in protocol.__mro__ if not is_layer(x) for y in roles_of(x)}
-        for base in (x for x in role.__bases__ if x in extended and is_users(x)):
+        bases = [x for x in role.__bases__ if x in extended and is_users(x)]
+        if any(map(is_feature, role.__mro__)) and not all(map(is_users, extended)):
+            bases += (x for x in role.__mro__ if is_node_class(x) and not is_users(x))
+        for base in bases:
             listed = getattr(sys.modules.get(base.__module__), "MODELS", ())
             models = (x for x in listed if isinstance(x, Model) and base in roles_of(x.protocol))
             for cluster in (x.protocol for x in models if isinstance(x.expect, NoFailure)):
                 for owner, name, method in list_properties(cluster.__mro__):
                     is_claim = method.__kind__ in SAFETY and not hasattr(method, "__lemma__")
-                    if is_claim and is_users(owner) and getattr(cluster, name) is method:
+                    is_of_base = is_users(owner) == is_users(base)
+                    if is_claim and is_of_base and getattr(cluster, name) is method:
                         message = f"{role.__name__} is not checked against {name} of its base"
                         advice = f"extend {cluster.__name__}; `{name} = None` there drops it"
                         warning = UnusedCodeWarning(message, place_of(role), advice, urgent=True)

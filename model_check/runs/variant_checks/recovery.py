@@ -11,6 +11,7 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
+from ....impl.refine.recovery.promises import state_promise
 from ....impl.refine.recovery.refused_steps import uses_require
 from ....impl.refine.recovery.stability import describe_needless_elections
 from ....impl.refine.recovery.variant_cluster import VALUES, HandlerFailed
@@ -51,6 +52,8 @@ __all__ = ["check_recovery_on_a_clock", "find_first_stall"]
 NAME = "recovers"
 RECOVERIES, LEAST_RECOVERIES = 240, 6
 """With the default effort, the first takes about a second for Raft."""
+FOR_ONE_PROMISE = 200
+"""The most recoveries that wait for one complete trial. A few usually suffice."""
 FROM_RARE_STATES = 16
 """For each recovery on a clock, the sampler's kernel tries this many, in less time."""
 ROOM = 200
@@ -154,8 +157,22 @@ def _test_instance(
         given = model, goal, request, count, seed, report, roles
         return find_stall(*given, suspects=suspects or (), keep=keep)
 
+    def try_each_promise() -> Stall | None:
+        """The other recoveries draw their promises, and a trial may end before it expects
+        anything. So each promise gets recoveries of its own, until one trial is complete."""
+        seed, kept = options.seed or 0, set[object]()
+        for promise in goal.promises:
+            given = model, goal._replace(promises=(promise,)), request, FOR_ONE_PROMISE, seed
+            if stall := find_stall(*given, lambda _: poll_deadline(), roles, keep=keep, kept=kept):
+                return stall
+            if promise not in kept:
+                turn.warnings.append(_warn_of_untried_promise(state_promise(promise)))
+        return None
+
     try:
         stall = find_first_stall(search, count, options.seed or 0, subject.jobs)
+        if stall is None and not subject.keeps_nodes:  # two nodes have no minority, for example
+            stall = try_each_promise()
         if stall is None and getattr(subject.contract, "stable_leader", False):
             if elections := describe_needless_elections(model, goal, request, roles):
                 turn.warnings.append(_warn_of_elections(elections))
@@ -168,6 +185,12 @@ def _test_instance(
         keep(stall)
     elif line not in turn.covered:
         turn.covered.append(line)
+
+
+def _warn_of_untried_promise(promise: str) -> UnusedCodeWarning:
+    message = f"this promise was never tried: {promise.removesuffix('.')}"
+    advice = "its trial needs a stable leader, in the state that the feature itself would reach"
+    return UnusedCodeWarning(message, advice=advice, urgent=True)
 
 
 def _warn_of_elections(elections: str) -> UnusedCodeWarning:

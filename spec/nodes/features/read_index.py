@@ -116,6 +116,11 @@ class ReadIndex(Feature):
         super().apply(index)
         self.reply_if_applied()
 
+    def restore(self) -> None:
+        """With snapshots: one may bring the index that a read waits for."""
+        super().restore()  # type: ignore[misc]  # only that feature calls this
+        self.reply_if_applied()
+
     def has_applied(self, index: int) -> bool:
         """That the entry is committed is not enough."""
         return index <= self.commit_index

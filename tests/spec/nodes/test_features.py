@@ -16,7 +16,9 @@ from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.companions import companions_of, load_companion
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.running import LocalCluster
+from ballotproof.scenarios import Scenario
 from ballotproof.spec import broken
+from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.cluster import Cluster
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.leniency import as_in_host
@@ -25,9 +27,9 @@ from ballotproof.spec.lang.nodes.extensions import find_extensions
 from ballotproof.spec.nodes import features, progress, raft
 from ballotproof.spec.nodes.features import lease_reads
 from ballotproof.spec.nodes.features.feature import Feature
-from ballotproof.spec.nodes.features.read_index import ReadAt
+from ballotproof.spec.nodes.features.read_index import AskIndex, ReadAt
 from ballotproof.spec.nodes.raft_members import RaftMembers
-from ballotproof.spec.nodes.raft_snapshots import RaftSnapshots
+from ballotproof.spec.nodes.raft_snapshots import InstallSnapshot, RaftSnapshots, SnapshotsCluster
 
 from ...docs.command import run_here
 from ...docs.pages import DOCS, saved_files
@@ -147,6 +149,65 @@ def test_the_variant_of_the_guide_breaks_the_promise_of_a_transfer(tmp_path):
     assert (code, "A transfer to a healthy server succeeds" in said) == (13, True), said
 
 
+@pytest.mark.parametrize(
+    ("names", "missing", "cluster"),
+    [
+        ("CheckQuorum, AsyncDisk", "acknowledged_is_on_disk", "AsyncDiskCluster"),
+        ("SnapshotChunks", "states_agree", "SnapshotsCluster"),
+    ],
+)
+@pytest.mark.critical
+def test_a_cluster_without_the_invariant_of_a_feature_is_a_warning(
+    names, missing, cluster, tmp_path
+):
+    text = f"from ballotproof import Cluster\nfrom {raft.__name__} import RaftCluster\n"
+    text += f"{combine(names)}\n\nclass Own(RaftCluster, Cluster[Mine]): ...\n"
+    code, said = run_on(text, tmp_path, "check", "--no-grow", "--strict", "--size=Id=1")
+    assert (code, f"Mine is not checked against {missing}" in said) == (15, True), said
+    assert f"extend {cluster}" in said
+
+
+NEVER_LOCAL = """
+    def enter_term(self, term: int) -> None:
+        super().enter_term(term)
+        self.has_handed_over = True
+"""
+
+
+@pytest.mark.slow
+def test_a_promise_that_is_never_tried_is_a_warning(tmp_path):
+    text = combine("LeaseReads").replace(" ...\n", NEVER_LOCAL)
+    code, said = run_on(text, tmp_path, "check", "--effort=0.02", "--strict")
+    assert (code, "never tried: A healthy leader answers a read" in said) == (15, True), said
+
+
+class Reader(features.ReadIndex, features.AsyncApply, RaftSnapshots): ...
+
+
+class Readers(SnapshotsCluster, Cluster[Reader]): ...
+
+
+def test_a_snapshot_answers_the_read_that_waits_for_it():
+    bounds = {"max_term": 1, "max_log": 1, "max_calls": 2}
+    sizes = {raft.Id: 3, raft.Command: 1}
+    with Scenario(Model(name="3", protocol=Readers, sizes=sizes, constants=bounds)) as run:
+        a, b, late = run.ids
+        run.timeout(a, "timer")
+        run.exchange(a, b)
+        run.request(a, raft.Submit(*raft.Command))
+        run.exchange(a, b)
+        run.timeout(a, "apply")
+        run.timeout(a, "snapshot")
+        run.request(late, raft.Read())
+        run.deliver(late, a, AskIndex)
+        run.exchange(a, b)
+        run.deliver(a, late, ReadAt)
+        assert run.nodes[late].is_reading
+        run.timeout(a, "timer")
+        run.deliver(a, late, InstallSnapshot)
+        assert (run.nodes[late].is_reading, run.violated) == (False, [])
+
+
 def test_new_writes_a_combination(tmp_path):
     wanted = ["--feature=read-index", "--feature=LeaseReads", "--feature=joint_consensus"]
     command = ["new", "mine", *wanted, "--base=nodes.raft_snapshots", "--change=may_serve_read"]
@@ -170,6 +231,7 @@ def test_new_writes_a_combination(tmp_path):
 def test_a_pair_of_features_passes(pair, tmp_path):
     code, said = run_on(combine(*pair), tmp_path, "check", "--effort", "0.1")
     assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
+    assert "never tried" not in said
 
 
 @pytest.mark.slow
