@@ -336,7 +336,10 @@ ENCODING = {
     "framing ignores a write": (
         Dormant,
         lambda: rewritten(
-            queries, "is_trivially_preserved", "walk.fields_written(cell.action.body)", "set()"
+            queries,
+            "is_trivially_preserved",
+            "walk.fields_written(obligation.action.body)",
+            "set()",
         ),
     ),
     "the changed part of a goal is dropped": (
