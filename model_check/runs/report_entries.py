@@ -35,6 +35,7 @@ from ..discovery.specification_files import has_matching_cfg_file
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from ..explore.search import StopReason
 from ..support.cut_short import count_searches_cut_short
+from ..support.supervision import tell_supervisor
 from .model_plans import check_one_model
 from .options import Options
 from .variant_checks.unaltered_variants import LARGER_INSTANCE
@@ -187,6 +188,7 @@ def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Optio
     from .proving.proofs import ProofRun, with_lemmas_first  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or 1)
+    tell_supervisor(is_proof=True)
     run = ProofRun(options, _start_progress(found.identity, options))
     answer = run.prove(with_lemmas_first(found))
     said = summarise_proof(answer.result, PLAIN)

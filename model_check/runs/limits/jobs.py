@@ -150,7 +150,9 @@ class _JobProcess(Watch):
 
     def poll(self) -> None:
         folders, failures = len(self.facts.folders), len(self.facts.failures)
-        self.receive(0)
+        if self.receive(0):  # the command's own limit may end this job first
+            facts = self.facts
+            tell_supervisor(subject=facts.subject, progress=facts.progress, is_proof=facts.is_proof)
         if new := self.facts.folders[folders:]:
             tell_supervisor(folders=new)
         if found := self.facts.failures[failures:]:
@@ -184,6 +186,7 @@ class _JobProcess(Watch):
             code = worst_exit_code([otherwise.code, *(ExitCode(x) for x, _ in failures)])
             lines = [line for _, text in failures for line in text.splitlines()]
             otherwise = Stopped(code, [*lines, *otherwise.lines], otherwise.seconds)
+        tell_supervisor(subject="", progress="", is_proof=False)
         self.end = otherwise if self.facts.answer is None else self.facts.answer
         for end in self._pipes:
             os.close(end)

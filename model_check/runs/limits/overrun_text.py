@@ -47,7 +47,8 @@ def describe_overrun(
         flag, limit = setting, f"time limit of {round(facts.time_s or 0, 2):g} s"
     files = (Path(call.file) for stack in overrun.stacks for call in stack)
     phases = (PHASES[x] for file in files for x in PHASES if file.is_relative_to(CHECKER / x))
-    phase = facts.phase or next(phases, None)
+    phase = facts.phase or (PHASES["induction"] if facts.is_proof else next(phases, None))
+    is_proof |= facts.is_proof
     cause = "interrupted" if overrun.is_interrupt else f"stopped at the {limit}"
     yield f"unknown: {cause}" + (f" while {phase}" if phase else "")
     if facts.subject:

@@ -35,6 +35,8 @@ class Facts(msgspec.Struct):
     counts_workers: bool = True
     """False for a Ray cluster, which has its own limits."""
     subject: str = ""
+    is_proof: bool = False
+    """Whether the subject is a proof, in a command that has models too."""
     phase: str = ""
     progress: str = ""
     progress_at_s: float = 0.0
