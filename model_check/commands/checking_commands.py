@@ -37,11 +37,7 @@ from .arguments import (
     output_file_option,
     target_argument,
 )
-from .main_command import EXIT_CODES, main
-
-YOUNG_IN_CHECK = 2_000_000
-"""Takes the place of ``main_command.YOUNG``. Each stage for node code leaves its tables as cycles.
-They take about 100 MB together, and collecting them would take a twentieth of the check."""
+from .main_command import EXIT_CODES, YOUNG_IN_STAGES, main
 
 
 @main.command(epilog=EXIT_CODES, short_help="Model-check every reachable state.")
@@ -182,7 +178,7 @@ def check(steps: int | None = None, **given: Any) -> int:
 
     options = Options(**given)
     if options.memory_bytes is None:  # the main command restores it
-        gc.set_threshold(YOUNG_IN_CHECK)
+        gc.set_threshold(YOUNG_IN_STAGES)
     return run_check(options)
 
 

@@ -25,6 +25,9 @@ STDOUT = 1
 YOUNG = 500_000
 """The number of allocations after which Python collects cycles. Modules, programs and states live
 until the process ends, and collecting after every 700 allocations costs a fifth of a short run."""
+YOUNG_IN_STAGES = 2_000_000
+"""Takes its place in ``check`` and ``prove``. Each stage for node code leaves its tables as cycles.
+They take about 100 MB together, and collecting them would take up to a tenth of the run."""
 
 CENTRAL_COMMANDS = ("list", "new", "check", "prove", "run", "serve", "ci", "example")
 

@@ -5,6 +5,7 @@ Implementations are imported only when a command runs, so that ``--help`` is fas
 
 from __future__ import annotations
 
+import gc
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -24,7 +25,7 @@ from .arguments import (
     output_file_option,
     target_argument,
 )
-from .main_command import main
+from .main_command import YOUNG_IN_STAGES, main
 
 if TYPE_CHECKING:
     from ..answers.verdict import ImportTimeoutError
@@ -235,6 +236,7 @@ def prove(**given: Any) -> int:
     from .prove import run_prove  # noqa: PLC0415  # likewise
 
     del given["bounded"]
+    gc.set_threshold(YOUNG_IN_STAGES)  # the main command restores it
     try:
         return run_prove(Options(**{x: v for x, v in given.items() if x not in elsewhere}))
     except ImportTimeoutError as error:
