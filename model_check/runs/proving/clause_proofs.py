@@ -79,7 +79,7 @@ def find_clause_proofs(
     }
     main = finished.conditions.proof
     for conditions in state_clause(main, clause, uses):
-        for styled, is_last in _list_styles(conditions, main):
+        for styled, is_last in _list_styles(conditions, finished.conditions):
             own = replace(settings, thorough=is_last, smtlib=None, lock=False)
             with suppress(SpecError, Unsupported):  # the clause is then reported as not proved
                 if result := _prove(styled, own, cache=finished.uses_cache, whole=whole):
@@ -87,12 +87,14 @@ def find_clause_proofs(
 
 
 def _list_styles(
-    conditions: VerificationConditions, finished: Proof
+    conditions: VerificationConditions, finished: VerificationConditions
 ) -> list[tuple[VerificationConditions, bool]]:
     """The default encoding suits the lemmas of a monitor, and that of the finished proof suits the
     inherited ones. Return the obligations in both, each with whether it is the last."""
-    triggers = "automatic" if finished.is_argument else finished.triggers
-    alike = replace(conditions.proof, triggers=triggers, order=finished.order)
+    triggers = (
+        "automatic" if finished.is_argument or finished.by_search else finished.proof.triggers
+    )
+    alike = replace(conditions.proof, triggers=triggers, order=finished.proof.order)
     styles = [conditions, replace(conditions, proof=alike)]
     if not conditions.inherited or len({*map(default_encoding, styles)}) == 1:
         return [(conditions, True)]
