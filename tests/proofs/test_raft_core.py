@@ -2,14 +2,20 @@
 
 import importlib
 import inspect
+import json
+import random
 
+import msgspec
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ballotproof.impl.raft import placed, step
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
+from ballotproof.model_check.induction.records.files import read_own_record
+from ballotproof.model_check.induction.records.format import Parts
+from ballotproof.model_check.induction.records.replaying_prover import ReplayingProver
+from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.induction.validation.contracts import run_contract_tests
 from ballotproof.model_check.runs.proving.core_failures import find_handler
 from ballotproof.model_check.runs.proving.prove import prove
@@ -20,6 +26,7 @@ from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
 
 from ..impl.mutants import MUTANTS, SUBTLE, changed, raft
+from ..model_check.induction.records.forgery import mutate_queries
 from .changed_files import edit
 from .test_support import RECORDED, assert_fits
 
@@ -70,11 +77,21 @@ def prover_for(mutants, monkeypatch, folder):
         edit(importlib.import_module(loader.module), loader.text, folder, monkeypatch)
     classes = [x for x in proof.RaftCoreProof.__mro__ if ".proofs." in x.__module__]
     again = instantiate(instance, stages, *map(inspect.getmodule, reversed(classes)))[-1]
-    return Prover(generate_obligations(again.PROOFS[0]), ProverSettings(thorough=False))
+    return ReplayingProver(generate_obligations(again.PROOFS[0]), ProverSettings(thorough=False))
+
+
+def forge_record(conditions, names, seed):
+    """Return a mutant of the part of the shipped record that is about these obligations."""
+    shipped = read_own_record(proof.PROOFS[0]).by_triggers
+    own = {k: x for k, x in shipped.items() if k.startswith((*names,))}
+    queries = json.loads(msgspec.json.encode(own))
+    mutate_queries(queries, conditions.invariants_by_name, random.Random(seed))
+    return msgspec.convert(queries, dict[str, Parts])
 
 
 @pytest.mark.slow
 def test_each_mutant_leaves_an_obligation_of_its_handler_open(monkeypatch, tmp_path):
+    """That holds with the shipped record, which proves the two others, and with forged ones."""
     expected = {
         "raft-no-up-to-date-check": "on_request_vote/acknowledged_voted",
         "raft-figure-8": "on_append_reply/chosen_own",
@@ -93,13 +110,18 @@ def test_each_mutant_leaves_an_obligation_of_its_handler_open(monkeypatch, tmp_p
         *map(conditions.implied_invariant_obligation, conditions.invariants),
     )
     names = [*expected.values(), "on_request_vote/one_vote", "compact/snapshots_held"]
-    results = [
-        prover.prove_obligation(x, None if x.action else conditions.proof.lemmas[x.name])
-        for x in every
-        if x.name in names
-    ]
-    assert {x.name for x in results if x.status is ProofStatus.UNKNOWN} == set(expected.values())
-    assert sum(x.status.holds for x in results) == 2
+    chosen = [x for x in every if x.name in names]
+    shipped = read_own_record(proof.PROOFS[0]).by_triggers
+    for record in ({}, shipped, *(forge_record(conditions, names, x) for x in range(3))):
+        prover.record = record
+        results = [
+            prover.prove_obligation(x, None if x.action else conditions.proof.lemmas[x.name])
+            for x in chosen
+        ]
+        assert {x.name for x in results if x.status is ProofStatus.UNKNOWN} == {*expected.values()}
+        assert sum(x.status.holds for x in results) == 2
+        if record is shipped:
+            assert {x.strategy for x in results if x.status.holds} == {"from the record"}
 
 
 FALSE_REPLIES = {

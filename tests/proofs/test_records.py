@@ -11,19 +11,21 @@ from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
 
 ROOT = Path(__file__).resolve().parents[2]
-SHIPPED = sorted(x.stem for x in (ROOT / "proofs/records").glob("*.lock"))
+LARGE_CORES = {x: f"{x}/any-size" for x in ("impl.paxos.multi", "impl.raft")}
+"""The other proofs of these modules are small, and have no record."""
+SHIPPED = sorted(LARGE_CORES.get(x.stem, x.stem) for x in (ROOT / "proofs/records").glob("*.lock"))
 GALLERY = sorted(
     f"docs/how_to/gallery/{x.stem}.py" for x in (ROOT / "docs/how_to/gallery").glob("*.lock")
 )
 BASES = [
     *("nodes.abd", "nodes.lease", "nodes.multi_paxos", "nodes.paxos", "nodes.raft"),
     *("nodes.raft_members", "nodes.raft_register", "nodes.raft_snapshots"),
-    *("nodes.raft_members_snapshots", "impl.paxos.single_decree"),
+    *("nodes.raft_members_snapshots", "impl.paxos.single_decree", *LARGE_CORES.values()),
 ]
 QUICK = ("nodes.lease", "nodes.paxos", "nodes.raft", "two_phase_commit_lemmas.py")
 
 
-def test_the_bases_and_the_small_core_have_records():
+def test_the_bases_and_the_cores_have_records():
     assert {*BASES} <= {*SHIPPED}
 
 

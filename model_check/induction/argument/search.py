@@ -378,6 +378,12 @@ class ProofSearch:
                 yield from self._list_hard_paths(case)
 
     # --------------------------------------------------------------------------------- replay
+    def follow_record(self) -> bool:
+        """Prove the query from the record alone."""
+        if "" in self._record:
+            return self._follow(Subgoal(self.query.goal))
+        return not self._list_unrecorded_subgoals()
+
     def _list_unrecorded_subgoals(self) -> list[Subgoal]:
         """Split the goal, and return the parts that the record does not prove. We split today's
         goal ourselves, so a record cannot leave out a case."""
@@ -537,9 +543,15 @@ class ProofSearch:
         return hide_shared_helpers(whole, sorts) if opaque else whole
 
     def try_instances(
-        self, subgoal: Subgoal, names: Iterable[str], effort: int, opaque: Opaque = ""
+        self,
+        subgoal: Subgoal,
+        names: Iterable[str],
+        effort: int,
+        opaque: Opaque = "",
+        start: Callable[[Problem], InstanceSearch] | None = None,
     ) -> bool:
-        """Choose instances of these lemmas by models, and have a new solver confirm them."""
+        """Choose instances of these lemmas by models, and have a new solver confirm them. ``start``
+        makes a search that has some instances already."""
         attempt = Attempt(self._select(names), MODELS, effort, 2)
         tried = subgoal, frozenset(attempt.hypotheses)
         if self.is_late or tried in self._saturated:
@@ -547,7 +559,8 @@ class ProofSearch:
         if (problem := self._build_problem(subgoal, attempt.hypotheses, opaque)) is None:
             return False
         unlikely = frozenset(f"{LEMMA}{x}" for x in attempt.hypotheses.keys() - self._likely)
-        search = self._paused.pop(key := (*problem, unlikely), None) or InstanceSearch(
+        paused = self._paused.pop(key := (*problem, unlikely), None)
+        search = (start(problem) if start else paused) or InstanceSearch(
             self._signature, self._model, problem, unlikely, self._seed
         )
         spent, answer = search.work, search.run(self._resources(effort))

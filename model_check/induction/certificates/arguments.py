@@ -15,6 +15,8 @@ from itertools import product
 from ...backends.fol import terms as t
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Term
+from ..argument.counterexamples import Failure
+from ..argument.goals import Subgoal
 from ..argument.instantiation import GroundInstance, any_element
 from ..argument.opaque_helpers import MEANINGS
 from ..argument.orders import is_order
@@ -30,7 +32,7 @@ from .cuts import GOAL, join_refutations
 from .ground_prover import Instance, Step, refute
 from .quantifier_instances import QuantifierInstantiator
 
-__all__ = ["refute_by_subgoals", "refute_coverage", "refute_disorder"]
+__all__ = ["refute_by_subgoals", "refute_coverage", "refute_disorder", "refute_from_record"]
 
 Instantiators = Callable[[EncodingOptions], QuantifierInstantiator]
 
@@ -38,6 +40,8 @@ SEEDS = 2
 """The search has other lemmas than it had in the proof, and so may take another course."""
 BY_MODELS = 20_000
 """The effort for choosing instances by models, where Z3's own proof does not give them."""
+MANY_ORDER_INSTANCES = 500
+"""With more instances of transitivity and the like, it pays to try first without them."""
 
 
 class _Replay(ProofSearch):
@@ -51,6 +55,29 @@ class _Replay(ProofSearch):
             return super()._confirm(claim, problem, instances)
         self.proved.append(claim._replace(instances=[(x, True) for x in instances]))
         return True
+
+
+class _StrictReplay(_Replay):
+    """Searches for nothing that the record lacks."""
+
+    def run(self, **_: bool) -> Failure | None:
+        return None if self.follow_record() else Failure(Subgoal(self.query.goal))
+
+
+def refute_from_record(
+    instantiator: QuantifierInstantiator,
+    obligation: ProofObligation,
+    query: Query,
+    premises: Premises,
+    record: Parts,
+) -> list[Step] | None:
+    """Refute the premises of a query with ``triggers="reads"``, if its record has the instances."""
+    if not record or any(x.steps is None for x in record.values()):
+        return None
+    replay = partial(_StrictReplay, record=record)
+    return _refute_after_search(
+        lambda _: instantiator, obligation, query, premises, RESOURCES, replay
+    )
 
 
 def refute_by_subgoals(
@@ -102,7 +129,11 @@ def _refute_after_search(
 
     def refute_subgoal(proved: ProvedSubgoal, given: Premises) -> list[Step] | None:
         if proved.instances is not None:
-            return refute(main.terms, given, _translate_instances(main, proved, given))
+            own_instances, orders = _translate_instances(main, proved, given)
+            if len(orders) > MANY_ORDER_INSTANCES:
+                if (steps := refute(main.terms, given, own_instances)) is not None:
+                    return steps
+            return refute(main.terms, given, [*own_instances, *orders])
         used, pinned = {x: hypotheses[x] for x in proved.used}, list[Instance]()
         if own in used and proved.attempt.hypotheses[own] is not used[own]:
             used[own], instances = search.instantiate_own(proved.subgoal)
@@ -130,7 +161,7 @@ def _refute_after_search(
 
 def _translate_instances(
     main: QuantifierInstantiator, proved: ProvedSubgoal, premises: Premises
-) -> list[Instance]:
+) -> tuple[list[Instance], list[Instance]]:
     """Return the instances that the prover has chosen by models, and those of the axioms of orders
     for the elements that they compare."""
     assert proved.instances is not None
@@ -157,7 +188,7 @@ def _translate_instances(
             found += own
             formulas.append(instance.body)
     compared = {y for f in formulas for y in _list_compared_elements(f)}
-    return found + _instantiate_orders(main.terms, premises, sorted(map(translate, compared)))
+    return found, _instantiate_orders(main.terms, premises, sorted(map(translate, compared)))
 
 
 @cache

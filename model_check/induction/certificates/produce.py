@@ -1,7 +1,7 @@
 """Produce the certificate of a proof that the prover has completed. Nothing here is trusted.
 
 The ground prover derives a contradiction, in the rules of the checker, from instances of
-quantifiers. A proof by the search has those in its record (:mod:`.arguments`). For one by triggers,
+quantifiers. A record has those (:mod:`.arguments`). Where a proof by triggers has none,
 Z3 is asked for them, with the lemmas and the style of the prover's result.
 """
 
@@ -22,8 +22,13 @@ from ..records.format import Parts
 from ..solving.portfolio import list_variations, solve_in_parts
 from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
-from ..solving.strategies import FIRST_TRY_RESOURCES, fallback_encodings, first_attempt_encoding
-from .arguments import refute_by_subgoals, refute_coverage, refute_disorder
+from ..solving.strategies import (
+    FIRST_TRY_RESOURCES,
+    WITHOUT_TRIGGERS,
+    fallback_encodings,
+    first_attempt_encoding,
+)
+from .arguments import refute_by_subgoals, refute_coverage, refute_disorder, refute_from_record
 from .checker import TRUE, Obligation, Premises, obligation_title
 from .cuts import GOAL, join_refutations
 from .formula_translation import FormulaTranslator
@@ -205,8 +210,12 @@ class _RefutationProducer:
         elif self.style.by_positions:
             if (whole := query(self.statement.translate)) is not None:
                 return self.refute_each_conjunct(whole, premises, obligation.property_name)
-        elif obligation.part is ObligationKind.DEFINED and self.style.by_reads:
-            if (whole := query(self.statement.translate)) is not None:
+        elif self.style.by_reads and (whole := query(self.statement.translate)) is not None:
+            plain = self.quantifier_instantiator_for(WITHOUT_TRIGGERS, by_tags=False)
+            parts = self.record.get(self.statement.lowering.name_in_record(obligation, whole), {})
+            if result and (steps := refute_from_record(plain, obligation, whole, premises, parts)):
+                return steps
+            if obligation.part is ObligationKind.DEFINED:
                 return self.refute_in_parts(whole, premises, result)
         return self.refute_query(query, premises, result)
 
@@ -309,7 +318,7 @@ class _RefutationProducer:
     ) -> QuantifierInstantiator:
         style = replace(style, closed="")
         if (style, by_tags) not in self._instantiators:
-            if style.by_reads or style.by_depth:
+            if self.style.by_reads:
                 translator = self.statement.translate.with_other_hints(style)
             else:
                 lowering = QueryEncoder(self.statement.conditions, style)

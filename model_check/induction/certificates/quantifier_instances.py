@@ -1,58 +1,38 @@
 """Ask Z3 which instances of quantifiers refute a query. Nothing here is trusted.
 
-Z3 gets the prover's formulas in a flat form. An existential quantifier is replaced by Skolem
-functions. Any other is replaced by an atom over its free variables, and a rule with the
-quantifier's patterns says what follows from that atom. Z3's proof then names the values of all
-variables of each instance, and they are translated for the checker.
+They are read from its proof (:mod:`.flat_form`), and translated for the checker.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache, reduce
 from typing import Any
 
 import z3  # type: ignore[import-untyped]  # ships no types
 
-from ....spec.lang.classes import dataclass
 from ...backends.fol import terms as t
 from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
-from ...backends.fol.seeded_triggers import seed_facts, seeded_patterns
 from ...backends.fol.signature import EncodingOptions
-from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbol
-from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming, global_z3_options
-from ...backends.fol.terms import BOOL, Function, Term
+from ...backends.fol.terms import Function, Term
 from ...backends.fol.triggers import mark_goal_lookups_as_triggers, split_quantifier_prefix
-from ...backends.z3_limits import fit_resource_limit
 from ..solving.queries import Query
 from .checker import TRUE
+from .flat_form import (
+    FlatForm,
+    free_variables,
+    is_universal,
+    quantifier_occurrences,
+    rule_variables,
+)
 from .formula_translation import FormulaTranslator
 from .ground_prover import Instance
 from .link_triggers import without_tags_on_records
 
 __all__ = ["QuantifierInstantiator"]
 
-TUNINGS = ((2, 5.0), (6, 10.0), (2, 10.0))
-"""By seed: Z3's arithmetic solver, and up to which generation of terms it instantiates eagerly. The
-second are its defaults, which are several times slower while it records a proof."""
-
 Values = dict[Term, int]
 """The checker's terms for some of the prover's variables."""
-
-
-Polarity = bool | None
-"""Whether a subformula has to be true or false; None if both can matter."""
-
-
-@dataclass(frozen=True, slots=True)
-class _InstantiationRule:
-    """What follows from a quantifier's atom: every instance, or else one for Skolem functions."""
-
-    quantifier: Term
-    positive: bool
-    name: str
-    text: str
-    mentioned: tuple[Term, ...]
 
 
 class QuantifierInstantiator:
@@ -72,13 +52,8 @@ class QuantifierInstantiator:
         by_tags: bool = False,
     ) -> None:
         self.translate = translate.with_renaming(renaming) if renaming else translate
-        self._renaming, self._by_lookups, self._by_tags = renaming or {}, by_lookups, by_tags
+        self.flat, self._by_lookups = FlatForm(renaming or {}, by_tags=by_tags), by_lookups
         self.terms = translate.vocabulary.terms
-        self._atoms: dict[Term, Term] = {}
-        self._flat: dict[tuple[Term, Polarity], Term] = {}
-        self._rules: dict[tuple[Term, bool, bool], _InstantiationRule] = {}
-        self._quantifiers: dict[str, Term] = {}  # by the name of the atom
-        self._skolems: dict[str, tuple[Term, Term]] = {}
         self._origins: dict[tuple[Term, bool], Term] = {}  # of quantifiers that were merged
 
     def find_refuting_instantiations(
@@ -94,59 +69,26 @@ class QuantifierInstantiator:
         """Return the instances in Z3's refutation of a query; None if it finds no refutation.
         ``depth`` limits their chains."""
         formulas = self._query_to_solver_formulas(question, style)
-        rules: dict[str, _InstantiationRule] = {}
-        work = [x for f in formulas for x in _quantifier_occurrences(f, True)]
-        for q, positive, skolemised in work:
-            if (
-                not skolemised
-                and (rule := self._instantiation_rule_for(q, positive, style.seeded)).name
-                not in rules
-            ):
-                rules[rule.name] = rule
-                work += _quantifier_occurrences(q.args[0], positive)
-        flat = [self._rename(self._replace_quantifiers_by_atoms(f, True)) for f in formulas]
-        mentioned = [*flat, *(x for rule in rules.values() for x in rule.mentioned)]
-        if style.seeded:
-            flat.append(seed_facts(mentioned))
-            mentioned.append(flat[-1])
-            models = True
-        lines = self.translate.lowering.signature.smtlib_declarations(mentioned, str)
-        lines += [f"(assert {format_with_sharing(f)})" for f in flat]
-        lines += [rule.text for rule in rules.values()]
-        proof = _ask_z3_for_proof(
-            "\n".join(lines),
-            resources,
-            seed,
-            models=models,
-            by_activity=models or style.shallow,
-            depth=depth,
-        )
-        if proof is None:
+        refutation = self.flat.refute(
+            formulas, self.translate.lowering.signature, style,
+            resources=resources, seed=seed, models=models, depth=depth,
+        )  # fmt: skip
+        if refutation is None:
             return None
-        functions = {f.name: f for x in mentioned for f in t.function_symbols_in(x)}
-        read = _Z3TermReader(self, functions)
+        read = _Z3TermReader(self, refutation.functions)
         found = [x for f in formulas for x in self._skolem_witnesses_in_formula(f, True, {})]
-        ground = [
-            r.name
-            for r in rules.values()
-            if not _instantiation_rule_variables(r.quantifier, r.positive)
-        ]
-        used: list[tuple[str, dict[str, Any]]] = [(name, {}) for name in ground]
-        for name, bindings in (*used, *_instantiations_in_proof(proof)):
-            q, positive = rules[name].quantifier, rules[name].positive
+        for q, positive, bindings in refutation.instances:
             values = {
-                x: read.term_bound_to_variable(x, bindings)
-                for x in _instantiation_rule_variables(q, positive)
+                x: read.term_bound_to_variable(x, bindings) for x in rule_variables(q, positive)
             }
             found += (
                 self._to_checker_instantiations
-                if _is_universal(q, positive)
+                if is_universal(q, positive)
                 else self._skolem_witnesses_of_quantifier
             )(q, values)
             found += self._skolem_witnesses_in_formula(q.args[0], positive, values)
         return list(dict.fromkeys(found))
 
-    # ------------------------------------------------------------------------------ the flat form
     def _query_to_solver_formulas(self, question: Query, style: EncodingOptions) -> list[Term]:
         """The formulas as the prover gives them to Z3."""
         lowering = self.translate.lowering
@@ -167,88 +109,16 @@ class QuantifierInstantiator:
                 self._origins[t.negate(looked), False] = part
         return [without_tags_on_records(f) if self._by_lookups else f for _, f in problem]
 
-    def _rename(self, f: Term) -> Term:
-        return t.rename_functions(f, self._renaming) if self._renaming else f
-
-    def _replace_quantifiers_by_atoms(self, f: Term, polarity: Polarity) -> Term:
-        if (f, polarity) not in self._flat:
-            if not f.binders:
-                polarities = iter(t.argument_polarities(f, polarity))
-                made = (
-                    t.map_direct_subterms(
-                        f, lambda x: self._replace_quantifiers_by_atoms(x, next(polarities))
-                    )
-                    if f.args
-                    else f
-                )
-            elif polarity is None or _is_universal(f, polarity):
-                made = self._atom_standing_for_quantifier(f)
-            else:
-                made = self._skolemise(f, polarity)
-            self._flat[f, polarity] = made
-        return self._flat[f, polarity]
-
-    def _atom_standing_for_quantifier(self, q: Term) -> Term:
-        if q not in self._atoms:
-            name = f"Q{len(self._atoms)}"
-            self._quantifiers[name] = q
-            self._atoms[q] = t.apply_function(
-                Function(name, tuple(x.sort for x in _free_variables(q)), BOOL), _free_variables(q)
-            )
-        return self._atoms[q]
-
-    def _skolemise(self, q: Term, positive: bool) -> Term:
-        """The body of a quantifier, with Skolem functions for its variables."""
-        atom, skolems = self._atom_standing_for_quantifier(q), {}
-        for i, x in enumerate(q.binders):
-            function = Function(f"{atom.name}.{i}", tuple(y.sort for y in atom.args), x.sort)
-            self._skolems[function.name] = q, x
-            skolems[x] = t.apply_function(function, atom.args)
-        return t.substitute(self._replace_quantifiers_by_atoms(q.args[0], positive), skolems)
-
-    def _instantiation_rule_for(self, q: Term, positive: bool, seeded: bool) -> _InstantiationRule:
-        """The rule for a quantifier where it is taken as true, or as false."""
-        if (q, positive, seeded) not in self._rules:
-            atom, variables = (
-                self._atom_standing_for_quantifier(q),
-                _instantiation_rule_variables(q, positive),
-            )
-            name = f"{atom.name}.{str(positive).lower()}"
-            if _is_universal(q, positive):
-                body = self._replace_quantifiers_by_atoms(q.args[0], positive)
-                own = seeded_patterns(q) if seeded else q.patterns
-                if self._by_tags and not own:
-                    own = (tuple(map(_tag, q.binders)),)
-                patterns = [(atom, *p) if q.free else p for p in own]
-            else:
-                body, patterns = self._skolemise(q, positive), [(atom,)]
-            body, patterns = self._rename(body), [tuple(map(self._rename, p)) for p in patterns]
-            premise, body = (atom, body) if positive else (t.negate(atom), t.negate(body))
-            if q.free:
-                text = _format_forall(variables, t.implies(premise, body), patterns, name)
-            else:
-                rest = (
-                    _format_forall(variables, body, patterns, name)
-                    if variables
-                    else format_with_sharing(body)
-                )
-                text = f"(=> {format_term(premise)} {rest})"
-            mentioned = (atom, body, *variables, *(x for p in patterns for x in p))
-            self._rules[q, positive, seeded] = _InstantiationRule(
-                q, positive, name, f"(assert {text})", mentioned
-            )
-        return self._rules[q, positive, seeded]
-
     # --------------------------------------------------------------------- in the checker's terms
     def translate_application(self, f: Function, arguments: Sequence[int]) -> int:
         """Translate the application of a function of the flat form to a term of the checker."""
-        if f.name in self._quantifiers:
-            q = self._quantifiers[f.name]
-            values = dict(zip(_free_variables(q), arguments, strict=True))
+        if f.name in self.flat.quantifiers:
+            q = self.flat.quantifiers[f.name]
+            values = dict(zip(free_variables(q), arguments, strict=True))
             return self.translate.translate_with_substitution(q, values)
-        if f.name in self._skolems:
-            q, x = self._skolems[f.name]
-            values = dict(zip(_free_variables(q), arguments, strict=True))
+        if f.name in self.flat.skolems:
+            q, x = self.flat.skolems[f.name]
+            values = dict(zip(free_variables(q), arguments, strict=True))
             self._skolem_witnesses_of_quantifier(q, values)
             return values.get(x) or self.placeholder_term_of_sort(x.sort)
         return self.translate.translate_application(f, arguments)
@@ -296,7 +166,7 @@ class QuantifierInstantiator:
         self, f: Term, positive: bool, values: Values
     ) -> list[Instance]:
         """The witnesses of the quantifiers that were skolemised in a formula."""
-        inside = [q for q, _, skolemised in _quantifier_occurrences(f, positive) if skolemised]
+        inside = [q for q, _, skolemised in quantifier_occurrences(f, positive) if skolemised]
         return [x for q in inside for x in self._skolem_witnesses_of_quantifier(q, values)]
 
     def _skolem_witnesses_of_quantifier(self, q: Term, values: Values) -> list[Instance]:
@@ -385,37 +255,6 @@ class _Z3TermReader:
 
 
 @cache
-def _free_variables(q: Term) -> tuple[Term, ...]:
-    """Return the free variables of a quantifier, in order of first occurrence."""
-    return tuple(x for x in t.subterms(q) if x in q.free) if q.free else ()
-
-
-def _is_universal(q: Term, positive: bool) -> bool:
-    return (q.op == "forall") == positive
-
-
-def _instantiation_rule_variables(q: Term, positive: bool) -> tuple[Term, ...]:
-    """The variables of a quantifier's rule."""
-    return (*_free_variables(q), *q.binders) if _is_universal(q, positive) else _free_variables(q)
-
-
-@cache
-def _quantifier_occurrences(f: Term, polarity: Polarity) -> tuple[tuple[Term, bool, bool], ...]:
-    """The quantifiers of a formula that lie under no atom, outermost first: each with a truth value
-    that can matter, and whether it is skolemised in place."""
-    if not f.binders:
-        parts = zip(f.args, t.argument_polarities(f, polarity), strict=True)
-        return tuple(
-            dict.fromkeys(x for part, p in parts for x in _quantifier_occurrences(part, p))
-        )
-    if polarity is None:
-        return (f, True, False), (f, False, False)
-    if _is_universal(f, polarity):
-        return ((f, polarity, False),)
-    return ((f, polarity, True), *_quantifier_occurrences(f.args[0], polarity))
-
-
-@cache
 def _mergeable_nested_quantifiers(
     f: Term,
 ) -> tuple[tuple[Term, ...], tuple[tuple[Term, Term], ...]]:
@@ -428,51 +267,3 @@ def _mergeable_nested_quantifiers(
     sides = [x.args for x in t.conjuncts(t.conjunction((*guards, t.negate(body)))) if x.op == "="]
     equations = [(x, y) for a, b in sides for x, y in ((a, b), (b, a)) if x in binders]
     return tuple(sorted(chain, key=lambda x: binders.index(x.binders[0]))), tuple(equations)
-
-
-def _tag(x: Term) -> Term:
-    return t.apply_function(Function(f"tag.{x.sort}", (x.sort,), BOOL), (x,))
-
-
-def _format_forall(
-    variables: Sequence[Term], body: Term, patterns: Sequence[t.Pattern], name: str
-) -> str:
-    binders = " ".join(f"({quote_symbol(x.name)} {quote_symbol(x.sort)})" for x in variables)
-    marks = "".join(f" :pattern ({' '.join(map(format_term, p))})" for p in patterns)
-    return f"(forall ({binders}) (! {format_with_sharing(body)} :qid {name}{marks}))"
-
-
-def _ask_z3_for_proof(
-    text: str, resources: int, seed: int, *, models: bool, by_activity: bool, depth: int | None
-) -> Any:
-    """Z3's proof that the formulas are contradictory, or None."""
-    disable_malloc_trimming()
-    arithmetic, eager = TUNINGS[seed % len(TUNINGS)]
-    # With DER, Z3 would eliminate a variable that equals a term, and not report that instance.
-    options = {"rewriter.enable_der": False, "smt.qi.eager_threshold": depth or eager}
-    with global_z3_options(options | ({"smt.qi.lazy_threshold": depth} if depth else {})):
-        solver = z3.SimpleSolver(ctx=z3.Context(proof=True))
-        solver.set(mbqi=models, random_seed=seed, rlimit=fit_resource_limit(resources))
-        solver.set(**{"arith.solver": arithmetic}, **({} if by_activity else BY_RELEVANCE))
-        solver.from_string(text)
-        return solver.proof() if solver.check() == z3.unsat else None
-
-
-def _instantiations_in_proof(proof: Any) -> Iterator[tuple[str, dict[str, Any]]]:
-    """The rule and the values of its variables, for each instantiation in a proof."""
-    context = proof.ctx.ref()
-    rewrites = (z3.Z3_OP_PR_REWRITE, z3.Z3_OP_PR_QUANT_INTRO, z3.Z3_OP_PR_NNF_POS)
-    work, seen = [proof.as_ast()], set()
-    while work:
-        step = work.pop()
-        if step.value in seen or z3.Z3_get_ast_kind(context, step) != z3.Z3_APP_AST:
-            continue
-        seen.add(step.value)
-        kind = z3.Z3_get_decl_kind(context, z3.Z3_get_app_decl(context, step))
-        if kind == z3.Z3_OP_PR_QUANT_INST:
-            e: Any = z3.ExprRef(step, proof.ctx)
-            rule = e.arg(0).arg(0).arg(0)  # the conclusion is: not the rule, or its instance
-            yield rule.qid(), {rule.var_name(i): x for i, x in enumerate(e.decl().params())}
-        elif kind not in rewrites:
-            premises = z3.Z3_get_app_num_args(context, step) - 1
-            work += [z3.Z3_get_app_arg(context, step, i) for i in range(premises)]

@@ -63,10 +63,12 @@ class BranchStep(msgspec.Struct, frozen=True, omit_defaults=True):
 
 class Record(msgspec.Struct, frozen=True, omit_defaults=True):
     """What is kept of one proof: its ``queries``, by their names, and the steps with which its
-    ``branches`` are compared with plain Python."""
+    ``branches`` are compared with plain Python. The queries of a proof with ``triggers="reads"``
+    have another encoding, and are kept in ``by_triggers``."""
 
     queries: dict[Text, Parts] = {}
     branches: Annotated[dict[Text, BranchStep], msgspec.Meta(max_length=MOST_PARTS)] = {}
+    by_triggers: dict[Text, Parts] = {}
 
 
 class _Header(msgspec.Struct):

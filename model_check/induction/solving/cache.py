@@ -247,7 +247,7 @@ def encoder_source_files() -> list[Path]:
     files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
     trusted = ("goals", "instantiation", "orders", "prover", "query_cache", "search")
     files += [here / f"induction/argument/{x}.py" for x in (*trusted, "division", "opaque_helpers")]
-    files.append(here / "induction/records/instances.py")
+    files += [here / f"induction/records/{x}.py" for x in ("instances", "replaying_prover")]
     return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
 
 

@@ -21,6 +21,7 @@ __all__ = [
     "BY_POSITIONS",
     "BY_READS",
     "FIRST_TRY_RESOURCES",
+    "WITHOUT_TRIGGERS",
     "LemmaHint",
     "ProofStrategy",
     "assumes_own_invariant",
@@ -39,6 +40,9 @@ __all__ = [
 
 BY_READS = EncodingOptions(tags=False, by_reads=True)
 """The main style of ``Proof(triggers="reads")``."""
+
+WITHOUT_TRIGGERS = replace(BY_READS, by_reads=False)
+"""The same formulas, as the record of such a proof has them."""
 
 BY_POSITIONS = replace(BY_READS, by_positions=True)
 """That of ``Proof(triggers="positions")``."""

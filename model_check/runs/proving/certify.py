@@ -185,7 +185,7 @@ def _produce(
         settings,
         report,
         parent=parent,
-        record=p.record.queries,
+        record=p.record.queries or p.record.by_triggers,
     )
     # The statement has its own formulas, so they are compared with plain Python as well.
     found = p.witnesses if p.witnesses.enabling else find_non_vacuity_witnesses(p.conditions)

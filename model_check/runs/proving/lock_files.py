@@ -36,10 +36,11 @@ def save_lock(proof: Proof, result: ProofResult) -> str:
     """Write the lock file, and return a line for the report. **Errors** UsageError."""
     if result.scope is None:
         return "no lock file is written, since the proof is not finished"
-    if not (result.conditions.is_argument or result.conditions.by_search):
+    conditions, record = result.conditions, result.record
+    if not (conditions.is_argument or conditions.by_search or proof.triggers == "reads"):
         return "no lock file is written, since the prover of written arguments does not prove this"
-    file, copy = write_lock(proof, result.record)
-    parts = [x for own in result.record.queries.values() for x in own.values()]
+    file, copy = write_lock(proof, record)
+    parts = [x for own in (record.queries | record.by_triggers).values() for x in own.values()]
     line = f"wrote {shown_path(str(file))}: the instances of {pluralise(len(parts), 'subgoal')}"
     if without := sum(x.steps is None for x in parts):
         line += f", except {without} of which it has only the lemmas"

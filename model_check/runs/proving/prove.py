@@ -358,12 +358,15 @@ def prove(
         uses_cache=cache,
         edited=find_edited_lemmas(conditions, cache=cache) if is_argument else (),
         record=solved.record,
-        is_lock_stale=bool(own and own.queries) and not least and _has_searched(solved),
+        is_lock_stale=bool(own and (own.queries or own.by_triggers))
+        and not least
+        and _has_searched(solved),
     )
 
 
 def _has_searched(solved: Solved) -> bool:
-    return not solved.record.queries or any(x.searched for x in solved.results.values())
+    is_unused = not (solved.record.queries or solved.record.by_triggers)
+    return is_unused or any(x.searched for x in solved.results.values())
 
 
 def _search_instances(

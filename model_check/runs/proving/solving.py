@@ -15,6 +15,7 @@ from ...induction.obligations.proof_obligations import ProofObligation, Verifica
 from ...induction.provers import can_be_searched, is_worth_searching
 from ...induction.records.files import RecordCache
 from ...induction.records.format import Parts, Record
+from ...induction.records.replaying_prover import ReplayingProver
 from ...induction.solving.base_prover import BaseProver
 from ...induction.solving.cache import CachedProof, CachedProofs, ProofCache
 from ...induction.solving.prover import (
@@ -66,14 +67,19 @@ class Solver(NamedTuple):
         if conditions.is_argument:
             return self._solve_by_search(conditions, obligations, store, memory)
         cores = OnDemand(conditions, cache=self.cache)
-        prover = Prover(conditions, self.settings, memory, cores, failures=store.read_failures())
+        recorded = self.locked.by_triggers
+        is_recorded = conditions.proof.triggers == "reads" and (recorded or self.settings.lock)
+        kind = partial(ReplayingProver, record=recorded) if is_recorded else Prover
+        prover = kind(conditions, self.settings, memory, cores, failures=store.read_failures())
         results: dict[str, ObligationResult] = {}
         try:
             results = self._run(partial(prover.prove, obligations, is_refuted=is_refuted), store)
         finally:
             if not (results and all(x.status.holds for x in results.values())):
                 store.write_failures(prover.failures)
-        return Solved(prover, results, Record())
+        if self.settings.lock:
+            recorded = {k: x for result in results.values() for k, x in result.record}
+        return Solved(prover, results, Record(by_triggers=recorded))
 
     def solve_whole(
         self,
@@ -83,9 +89,10 @@ class Solver(NamedTuple):
     ) -> Solved:
         """Prove all obligations. A ``Proof`` with triggers goes to the search first if it has a
         record or is to get one, and last if its hints leave something undecided. If the search
-        fails, the result is that of the hints."""
+        fails, the result is that of the hints. With ``triggers="reads"``, those make the record."""
         is_new = self.settings.lock
-        if can_be_searched(conditions) and (is_new or self.locked.queries):
+        wants_search = conditions.proof.triggers != "reads" if is_new else self.locked.queries
+        if can_be_searched(conditions) and wants_search:
             if replayed := self._search_whole(conditions, thorough=is_new):
                 return replayed
         solved = self.solve(conditions, conditions.obligations, memory, is_refuted)

@@ -14,6 +14,7 @@ from ballotproof.model_check.runs.proving import prove as driver
 
 from ....docs.command import run_here
 from ..argument.drafts import RELAY, define, list_failures, prove, read_answer
+from .forgery import mutate_queries
 
 LEMMAS = define("high", "all(m.stamp.number >= -1 for m in self.notes)") + define(
     "begun",
@@ -167,27 +168,10 @@ def test_an_undecided_query_is_tried_with_further_seeds(folder, monkeypatch):
 
 
 def mutate(lock, rng):
-    """Change steps, lemmas and addresses, with words from elsewhere in the file."""
     data = json.loads(lock)
-    queries = data["proofs"]["Lemmas/lemmas"]["queries"]
-    parts = [x for own in queries.values() for x in own.values()]
-    steps = [x for part in parts for x in part["steps"]]
-    words = [x for step in steps for x in step.split()]
-    names = [x + y for x in ("high", "begun", "goal", "other") for y in ("", "'")]
-    addresses = ["", "g0", "g1", "g2", "g0+g0", "g0+g1", "g0+g1+g2", "g1/p0", "g1/h0", "g9", "/"]
-    for part in parts:
-        own = part["steps"]
-        for i in range(len(own)):
-            if rng.random() < 0.2:
-                line = own[i].split()
-                line[rng.randrange(len(line))] = rng.choice(words)
-                own[i] = " ".join(line)
-        own += rng.choices(steps, k=rng.randrange(9))
-        part["lemmas"] = names if rng.random() < 0.7 else rng.sample(names, 2)
-        part["opaque"] = rng.choice(["", "", "", "all"])
-    for own in queries.values():
-        own |= {x: rng.choice(parts) for x in rng.sample(addresses, 3)}
-        own.pop(rng.choice(addresses), None)
+    mutate_queries(
+        data["proofs"]["Lemmas/lemmas"]["queries"], ("high", "begun", "goal", "other"), rng
+    )
     return json.dumps(data)
 
 

@@ -227,6 +227,7 @@ def test_the_digest_covers_each_module_that_makes_queries():
         "model_check/induction/argument/python_replay.py",
         "model_check/induction/records/format.py",  # a record only chooses lemmas and instances
         "model_check/induction/records/recording.py",
+        "model_check/induction/records/trigger_records.py",
         "model_check/induction/file_names.py",
         "model_check/native/machine/cache.py",
         "model_check/support/worker_pool.py",
