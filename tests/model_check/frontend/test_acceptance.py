@@ -10,7 +10,7 @@ import pytest
 
 from ...agree import aliasing_programs, handlers, operand_programs, paper_idioms, random_aliasing
 from ...agree.paper_programs import write_node
-from . import edge_cases
+from . import edge_cases, faulty_nodes, second_names, steps
 from .acceptance import read_table, read_text, write_table
 from .idioms import IDIOMS
 from .normal_form import conditions
@@ -43,6 +43,13 @@ def test_the_idioms():
     bodies = paper_idioms.ACCEPTED | paper_idioms.REFUSED
     bodies |= {name: x for name, (_, x) in paper_idioms.FAILING.items()}
     compare_section("idioms of nodes", {k: paper_idioms.write(x) for k, x in bodies.items()})
+
+
+@pytest.mark.critical
+def test_the_near_misses_of_actions():
+    compare_section("steps", {x: steps.write_step(x) for x in steps.NEAR_MISSES})
+    compare_section("second names", second_names.NEAR_MISSES)
+    compare_section("faulty nodes", faulty_nodes.NEAR_MISSES)
 
 
 @pytest.mark.slow

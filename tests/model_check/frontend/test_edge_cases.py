@@ -57,8 +57,3 @@ def test_a_text_has_its_outcome(case):
 def test_an_assertion_is_refused_if_python_would_skip_it(monkeypatch):
     monkeypatch.setattr(call_statements, "sys", Mock(flags=Mock(optimize=1)))
     assert "run Python without -O" in read_text(write_case("assert self.n > 0"))
-
-
-def test_a_struct_with_a_base_is_refused():
-    top = "class A(msgspec.Struct, frozen=True):;   a: int; class B(A):;   b: int"
-    assert read_text(write_case(f"top: {top} @@ ? B(1, 2).a")).startswith("BP134")

@@ -9,7 +9,7 @@ from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.spec.lang.reflection_cache import caching_reflection
-from tests.agree.two_engines import loaded
+from tests.agree.two_engines import has_failing_run, loaded
 from tests.model_check.induction.argument.drafts import run_here
 
 FRAME = """
@@ -23,7 +23,7 @@ class Vote:
 class N(Node[Id, int, int]):
     replies: dict[int, dict[int, Vote]] = dict()
     def on_request(self, x: int) -> None:
-        self.replies[x] = {0: Vote(1, x)}
+        self.replies[x] = {0: Vote(BALLOT, x)}
         self.set_timer("merge")
     def on_timeout(self, timer: str) -> None:
 MERGE
@@ -50,12 +50,12 @@ MERGES = {
 }
 
 
-def write(merge):
-    return FRAME.replace("MERGE", indent(merge, " " * 8))
+def write(merge, ballot="x"):
+    return FRAME.replace("MERGE", indent(merge, " " * 8)).replace("BALLOT", ballot)
 
 
-def is_proved(merge):
-    text = write(merge).replace("protocol=C", "protocol=Argument")
+def is_proved(merge, ballot="x"):
+    text = write(merge, ballot).replace("protocol=C", "protocol=Argument")
     with loaded(text) as (model,), caching_reflection():
         conditions = generate_obligations(build_proof_of_lemmas(model.protocol, [model]))
         own = [x for x in conditions.obligations if x.action_name == "timeout"]
@@ -65,12 +65,13 @@ def is_proved(merge):
 
 @pytest.mark.parametrize("name", MERGES)
 def test_a_merge_is_proved_but_not_its_twin(name):
+    assert has_failing_run(write(MERGES[name].replace("max", "min")))
     assert [is_proved(MERGES[name].replace("max", x)) for x in ("max", "min")] == [True, False]
 
 
 def test_a_tie_is_left_to_python_and_not_proved(tmp_path):
     tied = MERGES["key"].replace(RANK, "x.ballot")
-    assert not is_proved(tied)
-    (tmp_path / "tied.py").write_text(write(tied), encoding="utf-8")
+    assert not is_proved(tied, ballot="1")
+    (tmp_path / "tied.py").write_text(write(tied, ballot="1"), encoding="utf-8")
     code, said = run_here(["check", "tied.py", "--threads=1"], tmp_path)
     assert (code, "ran in Python" in " ".join(said.split())) == (0, True), said
