@@ -48,15 +48,21 @@ def test_a_protocol_from_an_empty_file(tmp_path_factory):
 def test_the_missing_lemma(tmp_path_factory, tmp_path):
     given = run_here(["example", "seat_proof"], tmp_path)[1]
 
-    def proves(lemma):
+    def answer_for(lemma):
         text = given.replace("    # Your lemma goes here.", textwrap.indent(lemma, "    "))
-        said = marked(tmp_path_factory, "seat_proof.py", text, *fenced("9_proof", "sh"))
-        return ": proved for every size" in said
+        return marked(tmp_path_factory, "seat_proof.py", text, *fenced("9_proof", "sh"))
+
+    def proves(lemma):
+        return ": proved for every size" in answer_for(lemma)
 
     answer = fenced("9_proof", "python")[-1]
     assert proves(answer)
     assert proves(re.sub(r"all\(.*", "sum(1 for o in Office if self.has_key[o]) <= 1", answer))
-    assert not proves(answer.replace("o == p", "o != p"))
+    said = answer_for(answer.replace("o == p", "o != p"))
+    assert (": proved for every size" in said, "a reachable state violates" in said) == (
+        False,
+        True,
+    ), said
 
 
 def test_the_proof_without_that_lemma_is_called_not_inductive(tmp_path):

@@ -6,18 +6,20 @@ The proofs are not run. The changed module and function stand for the names of t
 """
 
 import re
+import subprocess
 import sys
 import tempfile
 import time
 from contextlib import contextmanager
+from importlib import import_module
 from pathlib import Path
-from types import SimpleNamespace
 
 from ballotproof.model_check.runs.proving.core_search import CoreSearch
 from ballotproof.model_check.support.time_limit import Deadline
 
-from ..impl.mutants import MUTANTS, SUBTLE, changed, forget, text_of
+from ..impl.mutants import MUTANTS, SUBTLE, Mutant, changed, forget, text_of
 
+SEARCHES = "ballotproof.proofs.impl.searches.after_failure"
 PROTOCOLS = {
     "raft.sessions": "Hosts",
     "raft": "RaftCore",
@@ -53,11 +55,26 @@ def loaded(mutant):
         forget()
         sys.meta_path.insert(0, finder)
         try:
-            proof = SimpleNamespace(of=type(name, (), {}))
-            yield CoreSearch(proof, Deadline()), [mutant.module, *functions[-1:]]
+            search = CoreSearch(None, Deadline())
+            search.searches = import_module(SEARCHES)._NAMED[name]
+            yield search, [mutant.module, *functions[-1:]]
         finally:
             sys.meta_path.remove(finder)
             forget()
+
+
+def print_violation(module, old, new):
+    """Print what a random run of a core breaks after an edit: a property, or a rule."""
+    with loaded(Mutant("edit", module, old, new, "", "")) as (search, focus):
+        run = search.searches.find_random_run(" ".join(focus), 100_000)
+    print(run and run.violated)
+
+
+def find_violation(module, old, new):
+    """The core is loaded again, which needs a process of its own."""
+    program = f"from {__name__} import print_violation; print_violation{module, old, new}"
+    command = [sys.executable, "-c", program]
+    return subprocess.check_output(command, cwd=Path(__file__).parents[2], text=True).strip()
 
 
 def main():

@@ -29,20 +29,8 @@ from ballotproof.proofs.impl.raft_turn import host, lemmas
 from ballotproof.proofs.impl.searches import after_failure, raft_rules, random_runs
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
-from ballotproof.spec.lang.source import _methods
 
-from .changed_files import edit
-
-
-def plant(function, old, new, monkeypatch):
-    """Change a function where it is loaded, and keep its file and lines."""
-    lines, first = inspect.getsourcelines(function)
-    text, made = "".join(lines), {}
-    assert text.count(old) == 1
-    source = "from __future__ import annotations" + "\n" * (first - 1) + text.replace(old, new)
-    exec(compile(source, function.__code__.co_filename, "exec"), function.__globals__, made)
-    monkeypatch.delitem(_methods, function, raising=False)  # an earlier test may have read its file
-    monkeypatch.setattr(function, "__code__", made[function.__name__].__code__)
+from .changed_files import edit, plant
 
 
 def search_of(target):

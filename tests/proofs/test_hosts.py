@@ -4,6 +4,9 @@ elsewhere by a contract test."""
 import inspect
 import subprocess
 import sys
+from collections import Counter
+from dataclasses import replace
+from itertools import accumulate
 from pathlib import Path
 from random import Random
 
@@ -49,6 +52,7 @@ from ballotproof.proofs.impl.hosts import (
 )
 from ballotproof.proofs.impl.raft_core.contract_tests import median, selections
 from ballotproof.spec.lang.instantiation import instantiate
+from tests.agree.failing_runs import fails_in_a_run
 
 from .changed_files import edit
 
@@ -81,6 +85,11 @@ BUGS = {
         "else now + timeout", "else now + announced", "hear_reply/times_cover"
     ),
 }  # fmt: skip
+LEAD_TO = {
+    "propose/awaited_kept": "open_session propose propose",
+    "open_session/session_fresh": "open_session propose issue_ticket",
+    "open_session/numbers_past": "open_session propose close_session",
+}
 
 
 @pytest.mark.parametrize(("old", "new", "obligation"), BUGS.values(), ids=BUGS)
@@ -88,7 +97,11 @@ def test_a_wrong_decision_leaves_its_obligation_open(old, new, obligation, monke
     text = inspect.getsource(serve_rules)
     assert text.count(old) == 1
     edit(serve_rules, text.replace(old, new), tmp_path, monkeypatch)
-    conditions = generate_obligations(instantiate(decisions)[-1].DECISIONS)
+    proof = instantiate(decisions)[-1].DECISIONS
+    constants = {"numbers": {0, 1, 2}, "timeout": 2, "loyal_until": 2}
+    model = replace(proof.instances[0], constants=constants)
+    assert fails_in_a_run(model, obligation, after=LEAD_TO.get(obligation, ""))
+    conditions = generate_obligations(proof)
     (cell,) = conditions.select_obligations([obligation])
     result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(cell)
     assert not result.status.holds
@@ -114,7 +127,14 @@ def test_a_wrong_decision_of_run_is_not_proved(old, new, obligation, monkeypatch
     text = inspect.getsource(run_rules)
     assert text.count(old) == 1
     edit(run_rules, text.replace(old, new), tmp_path, monkeypatch)
-    conditions = generate_obligations(instantiate(run_decisions)[-1].RUN_DECISIONS)
+    (loaded,) = instantiate(run_decisions)
+    proof = loaded.RUN_DECISIONS
+    if "99999" in new:
+        names = accumulate(range(10**5), lambda x, _: loaded.rules.name_next_read(x), initial=0)
+        assert max(Counter(names).values()) == 2
+    else:
+        assert fails_in_a_run(proof.instances[0], obligation)
+    conditions = generate_obligations(proof)
     (cell,) = conditions.select_obligations([obligation])
     assert (
         not Prover(conditions, ProverSettings(thorough=False)).prove_obligation(cell).status.holds

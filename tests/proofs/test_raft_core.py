@@ -9,8 +9,23 @@ import msgspec
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
-from ballotproof.impl.raft import placed, step
+from ballotproof.impl.raft import (
+    membership,
+    placed,
+    reads,
+    replication,
+    requests,
+    restart,
+    step,
+    timeout,
+    transfer,
+)
+from ballotproof.impl.raft.config import Config
+from ballotproof.impl.raft.configuration import Configuration
+from ballotproof.impl.raft.records import Durable
+from ballotproof.impl.raft.server import Role
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.records.files import read_own_record
 from ballotproof.model_check.induction.records.format import Parts
@@ -27,7 +42,8 @@ from ballotproof.spec.lang.instantiation import instantiate
 
 from ..impl.mutants import MUTANTS, SUBTLE, changed, raft
 from ..model_check.induction.records.forgery import mutate_queries
-from .changed_files import edit
+from .changed_files import edit, plant
+from .counterexamples import find_violation
 from .test_support import RECORDED, assert_fits
 
 
@@ -103,6 +119,7 @@ def test_each_mutant_leaves_an_obligation_of_its_handler_open(monkeypatch, tmp_p
         "raft-half-majority": "any state/electors_meet",
     }
     mutants = [x for x in (*MUTANTS, *SUBTLE) if x.name in expected]
+    assert "None" not in [find_violation(x.module, x.old, x.new) for x in mutants]
     prover = prover_for(mutants, monkeypatch, tmp_path)
     conditions = prover.conditions
     every = (
@@ -144,6 +161,57 @@ FALSE_REPLIES = {
         "timeout", "leader=None,", "leader=None, config=replace(s.config, election_ticks=20),"
     ),
 }  # fmt: skip
+
+
+THREE, SETTINGS = Configuration((1, 2, 3)), Config(election_ticks=70)
+
+
+def start():
+    return restart.recovered(1, THREE, Durable(), SETTINGS)[0]
+
+
+def handing_over():
+    return replace(start(), role=Role.LEADER, transfer=2)
+
+
+def is_rejected(s, given):
+    after, effects = step.handle_input(s, given)
+    return after == s and [type(x.value) for x in effects] == [requests.Rejected]
+
+
+def waits_for_a_round():
+    s = start()
+    s = replace(s, role=Role.LEADER, reads=replace(s.reads, lease=0, round=1))
+    s = replace(s, config=replace(s.config, lease_ticks=5))
+    (pending,) = reads.read(s, requests.Read(1, may_use_lease=False))[0].reads.pending
+    return pending.round > s.reads.confirmed
+
+
+def leaves_joint_consensus():
+    changes = [requests.AddVoter(x) for x in (4, 5)]
+    return membership.changed(THREE, tuple(changes), requests.Transition.AUTOMATIC).automatic
+
+
+DUTIES = {
+    "propose": (replication.propose, lambda: is_rejected(handing_over(), requests.Propose(b""))),
+    "restart": (restart.recovered, lambda: start().config == SETTINGS),
+    "change_membership": (membership.changed, leaves_joint_consensus),
+    "transfer": (transfer.transfer, lambda: is_rejected(handing_over(), requests.Transfer(3))),
+    "read": (reads.read, waits_for_a_round),
+    "forget_leader": (
+        timeout.forget_leader,
+        lambda: step.handle_input(start(), requests.ForgetLeader())[0].config == SETTINGS,
+    ),
+}
+"""The function that each edit changes, and a call whose result it makes wrong."""
+
+
+@pytest.mark.parametrize("name", FALSE_REPLIES)
+def test_a_false_reply_or_a_changed_setting_shows_in_a_call(name, monkeypatch):
+    function, is_kept = DUTIES[name]
+    assert is_kept()
+    plant(function, *FALSE_REPLIES[name][1:], monkeypatch)
+    assert not is_kept()
 
 
 @pytest.mark.slow

@@ -22,6 +22,7 @@ from ballotproof.proofs.impl.raft_core.cluster import RaftCore
 from ballotproof.proofs.impl.raft_turn import host, lemmas
 from ballotproof.spec.lang.instantiation import instantiate
 from ballotproof.spec.lang.protocol import Disabled
+from tests.agree.failing_runs import fails_in_a_run
 
 from .changed_files import edit
 
@@ -93,6 +94,18 @@ BUGS = {
     "a name is used again": ("t.question + 1", "t.question", "with_question/replies_fresh"),
     "a read is answered early": ("<= applied", "<= applied + 1", "may_answer/reads_fresh"),
 }  # fmt: skip
+SYNCED = "write begin_sync end_sync"
+LEAD_TO = {
+    SEND: ["write"],
+    SUMMARY: ["write", SYNCED],
+    APPLY: [f"{SYNCED} write"],
+    "end_sync/unsynced_summarised": ["begin_sync write"],
+    "may_apply/applies_stored": ["write with_announcement"],
+    "with_hint/applies_stored": [f"{SYNCED} {SYNCED}"],
+    "with_question/replies_fresh": ["with_question tell with_announcement"],
+    "may_answer/reads_fresh": ["with_announcement with_question tell"],
+}
+"""The actions before the step in which a bug shows."""
 
 
 @pytest.mark.critical
@@ -101,7 +114,9 @@ def test_a_bug_in_the_rules_leaves_its_obligation_open(old, new, obligation, mon
     text = inspect.getsource(turn)
     assert text.count(old) == 1
     edit(turn, text.replace(old, new), tmp_path, monkeypatch)
-    conditions = generate_obligations(instantiate(host, lemmas)[-1].TURN_PROOF)
+    proof = instantiate(host, lemmas)[-1].TURN_PROOF
+    assert any(fails_in_a_run(proof.instances[0], obligation, x) for x in LEAD_TO[obligation])
+    conditions = generate_obligations(proof)
     (cell,) = conditions.select_obligations([obligation])
     result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(cell)
     assert result.status is ProofStatus.UNKNOWN

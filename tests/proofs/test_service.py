@@ -30,6 +30,7 @@ from ballotproof.spec.lang.proof import properties_except
 from ballotproof.spec.lang.protocol import Disabled, methods_of
 
 from .changed_files import edit
+from .counterexamples import find_violation
 
 
 @pytest.mark.slow
@@ -163,6 +164,7 @@ BUGS = {
 def test_a_bug_leaves_its_obligation_open(old, new, obligation, monkeypatch, tmp_path):
     text = inspect.getsource(sessions)
     assert text.count(old) == 1
+    assert find_violation("raft.sessions", old, new) == "service"
     edit(sessions, text.replace(old, new), tmp_path, monkeypatch)
     proof = instantiate(instance, specification, hosts, lemmas)[-1].SERVICE
     conditions = add_refinement_obligations(generate_obligations(proof))

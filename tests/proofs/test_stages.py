@@ -2,6 +2,7 @@
 effects, skips the last stage, or breaks the guard of a stage."""
 
 import inspect
+from itertools import product
 
 import pytest
 
@@ -33,25 +34,48 @@ WRONG = [
 ]
 
 
-def is_proved(module, old, new, folder, monkeypatch):
+def load(module, old, new, folder, monkeypatch):
     text = inspect.getsource(module)
     assert text.count(old) == 1
     edit(module, text.replace(old, new), folder, monkeypatch)
-    proofs = instantiate(stages, multi_stages, composed_steps)[-1].PROOFS
-    conditions = generate_obligations(proofs[module is multi_step])
+    return instantiate(stages, multi_stages, composed_steps)
+
+
+def is_proved(module, loaded):
+    conditions = generate_obligations(loaded[-1].PROOFS[module is multi_step])
     prover = Prover(conditions, ProverSettings(thorough=False))
     return all(prover.prove_obligation(x).status.holds for x in conditions.obligations)
 
 
+def has_failing_call(module, loaded):
+    """Run `step` in plain Python. Each stage returns many effects that differ from all others."""
+    raft, multi, _ = loaded
+    roles = raft.Role.LEADER, raft.Role.FOLLOWER
+    try:
+        if module is multi_step:
+            return not multi.is_composed(tuple((x,) * 1001 for x in range(4)))
+        for first, later, is_busy in product(roles, roles, (False, True)):
+            paths = enumerate((first, first, *[later] * 2 * raft.BASE**2))
+            if not raft.is_composed(tuple((x, 0, is_busy, 0, 0, (k,) * 1001) for k, x in paths)):
+                return True
+    except AssertionError:
+        return True
+    return False
+
+
 @pytest.mark.parametrize(("module", "same"), [(raft_step, RAFT), (multi_step, MULTI)])
 def test_the_shipped_step_is_proved(module, same, tmp_path, monkeypatch):
-    assert is_proved(module, same, same, tmp_path, monkeypatch)
+    loaded = load(module, same, same, tmp_path, monkeypatch)
+    assert not has_failing_call(module, loaded)
+    assert is_proved(module, loaded)
 
 
 @pytest.mark.critical
 @pytest.mark.parametrize(("module", "old", "new"), WRONG)
 def test_a_wrong_step_is_not(module, old, new, tmp_path, monkeypatch):
-    assert not is_proved(module, old, new, tmp_path, monkeypatch)
+    loaded = load(module, old, new, tmp_path, monkeypatch)
+    assert has_failing_call(module, loaded)
+    assert not is_proved(module, loaded)
 
 
 @pytest.mark.parametrize(
@@ -64,4 +88,4 @@ def test_a_wrong_step_is_not(module, old, new, tmp_path, monkeypatch):
 )
 def test_a_step_that_looks_into_its_parts_is_refused(result, tmp_path, monkeypatch):
     with pytest.raises(SpecError):
-        is_proved(raft_step, f"after, {RAFT}", result, tmp_path, monkeypatch)
+        is_proved(raft_step, load(raft_step, f"after, {RAFT}", result, tmp_path, monkeypatch))

@@ -28,7 +28,9 @@ def test_elements_with_none_or_an_empty_collection_are_found(run: Run, test: str
 
 
 def test_an_element_with_none_is_not_proved_absent(run: Run) -> None:
-    assert run(spike("(self.n, self.maybe) not in {(7, None)}", 7, last=2346), "prove")[0] == 14
+    claim = "(self.n, self.maybe) not in {(7, None)}"
+    assert run(spike(claim, 7, last=3), "check", "--engine", "python")[0] == 12
+    assert run(spike(claim, 7, last=2346), "prove")[0] == 14
 
 
 def test_a_value_of_another_sort_is_not_found(run: Run) -> None:

@@ -12,6 +12,7 @@ from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import SpecError
+from tests.agree.failing_runs import fails_in_a_run
 
 from .mutants import load
 
@@ -116,6 +117,7 @@ def test_a_test_for_none_has_a_proof_obligation(tmp_path: Path) -> None:
     model = model_with("self.answer = int(self.no_number) is None", tmp_path)
     proof = Proof(name="late", protocol=model.protocol, of=model.protocol)
     result = prove(proof, ProverSettings(thorough=False), selection=["step"], cache=False)
+    assert fails_in_a_run(model, "step/defined")
     assert [x.name for x in result.unproved] == ["step/defined"]
 
 

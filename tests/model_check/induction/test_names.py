@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import keyword
+import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -12,8 +14,9 @@ from ballotproof.model_check.backends.fol.solver import cvc5_version
 from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
-from ballotproof.spec.lang import Const, Proof, Protocol, action, invariant, record
+from ballotproof.spec.lang import Const, Model, Proof, Protocol, action, invariant, record
 from ballotproof.spec.lang.errors import SpecError
+from tests.agree.failing_runs import fails_in_a_run
 
 WORDS = """
     log exp sin cos tan asin acos atan sinh cosh tanh asinh acosh atanh sqrt sec csc cot pi euler
@@ -114,6 +117,8 @@ def judged(word: str, place: str, folder: Path, solver: str = "z3") -> None:
     file = folder / f"{place}_{word}.py"
     file.write_text(SPECIFICATION.format(**names), encoding="utf-8")
     (found,) = find_proofs(str(file))
+    (small,) = found.proof.instances
+    assert fails_in_a_run(replace(small, sizes=dict.fromkeys(small.sizes, 2)), "look/nothing_bad")
     made = prove(found.proof, ProverSettings(resources=100_000, solver=solver), cache=False)
     assert {r.name for r in made.unproved} == {"look/nothing_bad"}, (word, place)
     assert made.code is ExitCode.INCONCLUSIVE
@@ -192,6 +197,8 @@ def test_a_part_of_a_record_is_not_what_is_said_of_the_field() -> None:
     claim = Proof(name="any size", protocol=Boxes, of=Boxes)
     made = prove(claim, ProverSettings(resources=100_000), cache=False)
     claims = ("some_is_there", "len_is_length", "as_long", "within_limit")
+    model = Model(name="m", protocol=Boxes, constants={"limit": 1})
+    assert all(fails_in_a_run(model, f"fill_all/{x}") for x in claims)
     assert {r.name for r in made.unproved} == {f"fill_all/{x}" for x in claims}
 
 
@@ -254,7 +261,7 @@ class Subject(Protocol):
 
     @invariant
     def small(self) -> bool:
-        return self.count < 5000
+        return self.count < 50
 
 
 PROOFS = [Proof(name="any size", protocol=Subject, of=Subject)]
@@ -273,4 +280,7 @@ def test_names_that_are_not_identifiers_stay_distinct(
     file.write_text(text, encoding="utf-8")
     (found,) = find_proofs(str(file))
     made = prove(found.proof, ProverSettings(resources=100_000), cache=False)
+    node = sys.modules[found.proof.protocol.__module__].Node
+    model = Model(name="m", protocol=found.proof.protocol, sizes={node: 1})
+    assert fails_in_a_run(model, "step/small")
     assert {r.name for r in made.unproved} == {"step/small"}

@@ -15,6 +15,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.proof_reuse import _unchanged_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
+from tests.agree.failing_runs import fails_in_a_run
 
 SPECIFICATION = """
 from ballotproof.spec.lang import *
@@ -57,6 +58,8 @@ def written(file: Path, text: str = SPECIFICATION) -> str:
 
 def test_an_action_called_init_does_not_stand_for_the_initial_states(tmp_path: Path) -> None:
     (found,) = find_proofs(written(tmp_path / "marked.py"))
+    (small,) = found.proof.instances
+    assert fails_in_a_run(replace(small, sizes=dict.fromkeys(small.sizes, 3)), "init/two_at_most")
     for _ in ("from nothing", "from the cache"):
         made = prove(found.proof, ProverSettings(resources=100_000))
         assert [r.name for r in made.unproved] == ["init/two_at_most"]

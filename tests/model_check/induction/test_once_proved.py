@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.answers.ansi_colours import PLAIN
+from ballotproof.model_check.answers.verdict import Violated
 from ballotproof.model_check.backends.fol import terms
 from ballotproof.model_check.checking.check import RuntimeErrorWithTrace, check
 from ballotproof.model_check.induction.bounded.check_on_instance import check_proof_on_instance
@@ -34,6 +35,7 @@ from ballotproof.spec.lang import (
     step_invariant,
 )
 from ballotproof.spec.lang.errors import SpecError
+from tests.agree.failing_runs import fails_in_a_run
 
 
 class Node(Sort): ...
@@ -47,6 +49,10 @@ class Ping:
 
 def proof(protocol, **more):
     return Proof(name="p", protocol=protocol, **{"of": protocol, **more})
+
+
+def fails(protocol, obligation):
+    return fails_in_a_run(Model(name="m", protocol=protocol), obligation)
 
 
 def proved(protocol, **more):
@@ -72,6 +78,7 @@ class Logs(Protocol):
 
 def test_equality_of_sequences_captures_no_variable(monkeypatch):
     monkeypatch.setattr(terms, "_numbers", itertools.count())  # as in a new process
+    assert fails(Logs, "init/same_ends")
     assert [r.name for r in proved(Logs).unproved] == ["init/same_ends"]
 
 
@@ -95,6 +102,7 @@ class Rows(Protocol):
 
 def test_branches_add_different_sequences_of_one_length():
     """The last strategies also had a pattern with a variable that nothing bound."""
+    assert fails(Rows, "add/no_one")
     assert [r.name for r in proved(Rows).unproved] == ["add/no_one"]
 
 
@@ -120,6 +128,10 @@ class Named(Protocol):
 
 
 def test_claims_may_be_named_like_other_conditions():
+    with pytest.raises(RuntimeErrorWithTrace):
+        check(Model(name="m", protocol=Named, sizes={Node: 1}, properties=["restart"]))
+    short = Model(name="m", protocol=Named, sizes={Node: 1}, properties=["defined"])
+    assert isinstance(check(short), Violated)
     made = proved(Named, restarts=True)
     assert [r.name for r in made.unproved] == ["grow/defined", "claim restart/defined_"]
     rows = [line.split()[0] for line in format_obligation_matrix(made, PLAIN)]

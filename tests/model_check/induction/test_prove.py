@@ -39,6 +39,7 @@ from ballotproof.spec.lang import (
     require,
 )
 from ballotproof.spec.raft.election import Election
+from tests.agree.failing_runs import fails_in_a_run
 
 from .small import Careless, Lock
 
@@ -263,6 +264,8 @@ def test_only_what_a_type_says_is_known_of_its_sets() -> None:
     )
     proof = Proof(name="x", protocol=Meets, of=Meets, instances=[model])
     made = prove(proof, QUICK, cache=False)
+    apart = replace(model, sizes={Node: 2}, quorums={Some: explicit({1}, {2}), Quorum: majority})
+    assert fails_in_a_run(apart, "init/sets_meet")
     assert {r.name for r in made.unproved} == {"init/sets_meet"}
 
 
@@ -336,6 +339,7 @@ def test_two_claims_do_not_prove_each_other(goals: list[str] | None) -> None:
     )
     made = prove(claim, QUICK, cache=False)
     assert made.code is ExitCode.INCONCLUSIVE
+    assert fails_in_a_run(Model(name="m", protocol=Switch, sizes={Node: 1}), "turn_off/all_on")
     assert {r.name for r in made.unproved} & {"turn_off/all_on", "turn_off/none_off"}
 
 

@@ -134,7 +134,8 @@ def test_a_proof_covers_the_same_faults():
         def keeps_vote(self) -> bool:
             return all(self.nodes[a].voted_for == b for a, b, m in self.sent if isinstance(m, Vote))
 
-    assert not prove(Proof(name="", protocol=Steady, of=Steady, instances=[model_of(Steady, 1)]))
+    result = prove(Proof(name="", protocol=Steady, of=Steady, instances=[model_of(Steady, 1)]))
+    assert result.exit_code == 12
 
 
 def test_a_node_goes_back_only_to_a_state_that_it_had():

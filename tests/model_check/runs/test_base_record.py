@@ -1,14 +1,20 @@
 """A variant starts from the record of its base, and from the lemmas of all its mixins."""
 
+from dataclasses import replace
+
 import pytest
 
-from ballotproof.model_check.discovery.discover import find_models
+from ballotproof.model_check.discovery.discover import find_models, own_or_inherited_models
 from ballotproof.model_check.induction.argument.search import ProofSearch
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.plans.stage import Open
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.runs.stages import base_record, bug_search, log_theorem
+from ballotproof.spec.lang.nodes.variants import cluster_for
+from ballotproof.spec.nodes.raft import Id
+from tests.agree.failing_runs import play_figure_8
+from tests.agree.two_engines import loaded
 
 from ...docs.command import run_here
 
@@ -65,6 +71,10 @@ def test_an_unsafe_variant_is_not_proved_from_the_record(tmp_path, monkeypatch):
     monkeypatch.setattr(bug_search, "before_proof", lambda *_: Open("skipped"))
     monkeypatch.setattr(base_record, "run", lambda *x: outcomes.append(run(*x)) or stop())
     (tmp_path / "hasty.py").write_text(FIGURE_8, "utf-8")
+    with loaded(f"{FIGURE_8}MODELS = [Hasty]") as (node,):
+        model = own_or_inherited_models(cluster_for(node), "")[0].model
+        model = replace(model, sizes={**model.sizes, Id: 3})
+        assert [bool(play_figure_8(model, x)) for x in (1, 100)] == [False, True]
     code, said = run_here(["prove", "hasty.py", "--jobs=1"], tmp_path)
     assert (code, outcomes) == (130, [base_record.TOO_DIFFERENT]), said
 

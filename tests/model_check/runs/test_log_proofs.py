@@ -2,6 +2,8 @@
 
 import linecache
 import re
+import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -19,6 +21,8 @@ from ballotproof.model_check.induction.replicated_log.blame import (
 from ballotproof.model_check.induction.replicated_log.draft import Draft
 from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
+from ballotproof.model_check.rounds.campaign import search_by_rounds
+from ballotproof.model_check.rounds.scenario import Scenario
 from ballotproof.model_check.runs.proving import infer
 from ballotproof.model_check.runs.proving.log_failures import describe_free_constants
 from ballotproof.model_check.runs.proving.log_proofs import (
@@ -27,6 +31,7 @@ from ballotproof.model_check.runs.proving.log_proofs import (
 )
 from ballotproof.model_check.runs.proving.refutation import Refuter
 from ballotproof.model_check.runs.stages import given_lemmas, inference, refusals
+from ballotproof.spec.lang import explicit
 from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.nodes.raft import RaftCluster
 
@@ -207,7 +212,7 @@ MODELS ="""
     assert describe("MODELS =", assumption) == ""
 
 
-@pytest.mark.parametrize(
+for_each_unsafe_edit = pytest.mark.parametrize(
     ("name", "old", "new", "obligation"),
     [
         ("multi_paxos", "vote.ballot >", "vote.ballot <", "receive/leaders_take_over"),
@@ -217,6 +222,9 @@ MODELS ="""
     ],
     ids=["lowest vote", "slot used twice", "quorums miss each other", "figure 8"],
 )
+
+
+@for_each_unsafe_edit
 def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
     name, old, new, obligation, tmp_path
 ):
@@ -231,6 +239,38 @@ def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
         prover = Prover(conditions, ProverSettings(resources=1_600_000))
         verdicts.append(prover.prove(conditions.select_obligations([obligation]))[obligation])
     assert [x.status.holds for x in verdicts] == [True, False]
+
+
+def play_figure_8_in_batches(model, module):
+    with Scenario(model) as run:
+        voter, old, new = run.ids
+        for term, leader in enumerate((old, new, old, new), 1):
+            while run.nodes[leader].term < term:
+                run.timeout(leader)
+            run.deliver(leader, voter)
+            run.deliver(voter, leader)
+            for _ in range(module.BATCH):
+                run.request(leader, *module.Cmd)
+            run.lose_messages()
+            for _ in range(8 if term > 2 else 0):
+                if not run.nodes[leader].commit_len:
+                    run.timeout(leader)
+                    run.exchange(leader, voter)
+            if term < 3:
+                run.restart(leader)
+        return run.violated
+
+
+@for_each_unsafe_edit
+def test_that_code_has_a_failing_run(name, old, new, obligation, tmp_path):
+    model = find_models(copy(name, tmp_path, old, new))[-1].model
+    module = sys.modules[model.protocol.__module__]
+    if name == "raft_batched":
+        assert play_figure_8_in_batches(model, module) == ["committed_prefixes_agree"]
+        return
+    if "SubsetOf" in new:
+        model = replace(model, quorums={module.Majority: explicit({1}, {2}, {3})})
+    assert search_by_rounds(model, is_translated=True, effort=1).failure
 
 
 def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monkeypatch, tmp_path):

@@ -23,6 +23,7 @@ from ballotproof.model_check.induction.vacuity_witnesses import find_non_vacuity
 from ballotproof.model_check.induction.validation.instances import validate_proof
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import Proof
+from tests.agree.failing_runs import fails_in_a_run
 
 TEXT = """
 from ballotproof.spec.lang import *
@@ -158,8 +159,14 @@ def both(threshold: str) -> str:
     ],
 )
 def test_what_the_axioms_give(claim: str, is_true: bool, tmp_path: Path) -> None:
-    result = prove(proof_of(tmp_path, [], claim), ProverSettings(thorough=False), cache=False)
+    proof = proof_of(tmp_path, [], claim)
+    result = prove(proof, ProverSettings(thorough=False), cache=False)
     assert result.code == (0 if is_true else 14)
+    if not is_true:
+        (small,) = proof.instances
+        sizes = dict(zip(small.sizes, (2, 1), strict=True))
+        even = replace(small, sizes=sizes, constants={"peer": {1: 1, 2: 2}})
+        assert fails_in_a_run(even, "change/claim")
     assert all(r.status is ProofStatus.UNKNOWN for r in result.unproved)
 
 

@@ -15,6 +15,7 @@ from ballotproof.model_check.induction.solving.prover import Prover, ProverSetti
 from ballotproof.spec.lang.errors import Unsupported
 
 from ....agree import two_engines
+from ....agree.failing_runs import fails_in_a_run
 from .test_agrees_with_running import Comparison
 
 FRAME = """
@@ -184,13 +185,16 @@ def test_the_formulas_agree_with_running(loop):
 
 
 def is_proved_free_of_errors(loop):
+    """The answer is no only if plain Python meets an error too."""
     source = write(loop, "{Case((1,), 1, (2,)), Case((), 1, (2,))}")
     claim = "    @invariant\n    def idle(self) -> bool:\n        return not self.sent\nMODELS"
     with two_engines.loaded(source.replace("MODELS", claim)) as (model,):
         conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
         own = [x for x in conditions.obligations if x.action_name == "request"]
         results = Prover(conditions, ProverSettings(resources=200_000)).prove(own)
-    return all(x.status.holds for x in results.values())
+        is_proved = all(x.status.holds for x in results.values())
+        assert is_proved or fails_in_a_run(model, "request/defined", states=20)
+    return is_proved
 
 
 @pytest.mark.critical

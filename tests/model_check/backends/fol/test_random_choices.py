@@ -8,7 +8,9 @@ from ballotproof.model_check.discovery.written_arguments import build_proof_of_l
 from ballotproof.model_check.induction.argument.prover import ArgumentProver
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
+from ballotproof.model_check.rounds.scenario import Scenario
 from ballotproof.spec.lang.reflection_cache import caching_reflection
+from tests.agree.failing_runs import fails_in_a_run
 from tests.agree.two_engines import loaded
 from tests.model_check.induction.argument.drafts import run_here
 
@@ -27,6 +29,19 @@ def list_open(old, new):
     return {name for name, x in results.items() if not x.status.holds}
 
 
+def fails_in_python(text, obligation):
+    if "9 - i" not in text:
+        size = 1 if "defined" in obligation else 2
+        with loaded(text.replace("{Id: 3}", f"{{Id: {size}}}")) as (model,):
+            return fails_in_a_run(model, obligation)
+    text = text.replace("random.choice", "(lambda xs: xs[-1])")  # a model has fewer draws
+    with loaded(text.replace("{Id: 3}", "{Id: 10}")) as (model,), Scenario(model) as run:
+        run.request(run.ids[0], 2)
+        run.exchange(*run.ids)
+        run.timeout(run.ids[-1])
+        return obligation.partition("/")[2] in run.violated
+
+
 def test_choices_from_a_sort_a_set_and_a_dict_are_proved(tmp_path):
     code, said = run_here(["prove", str(FILE), "--jobs=1"], tmp_path)
     assert (code, "proved for every size" in said) == (0, True), said
@@ -39,11 +54,12 @@ def test_choices_from_a_sort_a_set_and_a_dict_are_proved(tmp_path):
         (OTHERS, "list(Id)", "request/nobody_talks_to_itself"),
         (HEARD, "[x - 1 for x in self.heard.values()]", "timeout/outputs_are_positive"),
         (HEARD, "[9 - i for i in range(len(Id))]", "timeout/outputs_are_positive"),
-        ("if self.peers:", "if True:", "timeout/defined"),
+        ("if others and number", "if number", "request/defined"),
     ],
     ids=["a node", "a value", "beyond the model's draws", "no options"],
 )
 def test_every_option_is_a_possible_result(old, new, lost):
+    assert fails_in_python(TEXT.replace(old, new), lost)
     assert lost in list_open(old, new)
 
 

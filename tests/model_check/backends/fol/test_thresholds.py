@@ -6,6 +6,8 @@ Each true claim has a neighbour that is false for some size, and must not be pro
 
 import json
 from dataclasses import replace
+from random import Random
+from types import SimpleNamespace
 
 import pytest
 
@@ -145,14 +147,30 @@ def proof_of(folder, case):
     return find_proofs(str(file))[0].proof
 
 
+def has_counterexample(case):
+    """Evaluate the case in plain Python, on random constants and sets of up to five nodes."""
+    assumed, premise, conclusion = case.split("; ")
+    is_false = compile(f"({assumed}) and ({premise}) and not ({conclusion})", "case", "eval")
+    rng = Random(0)
+    for _ in range(100_000):
+        nodes = range(n := rng.randint(1, 5))
+        weight = {x: rng.randrange(3) for x in nodes}
+        own = SimpleNamespace(weight=weight, w=lambda s, weight=weight: sum(map(weight.get, s)))
+        names = {x: frozenset(y for y in nodes if rng.getrandbits(1)) for x in (*"abc", "faulty")}
+        names |= {"n": n, "f": rng.randrange(3), "g": rng.randrange(4), "x": 0, "Node": nodes}
+        if eval(is_false, names | {"self": own, "total": own.w(nodes)}):
+            return True
+    return False
+
+
 @pytest.mark.critical
 @pytest.mark.parametrize("is_true", [True, False])
 @pytest.mark.parametrize("name", CASES)
 def test_a_claim_follows_only_if_it_is_true(name, is_true, tmp_path):
     case, right, wrong = CASES[name]
-    conditions = generate_obligations(
-        proof_of(tmp_path, case if is_true else case.replace(right, wrong))
-    )
+    case = case if is_true else case.replace(right, wrong)
+    assert is_true or has_counterexample(case)
+    conditions = generate_obligations(proof_of(tmp_path, case))
     obligation = conditions.implied_invariant_obligation(*conditions.invariants)
     result = Prover(conditions, ProverSettings()).prove_obligation(obligation, [])
     assert result.status is (ProofStatus.PROVED if is_true else ProofStatus.UNKNOWN), result.reason

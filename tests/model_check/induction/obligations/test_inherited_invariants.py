@@ -38,6 +38,7 @@ from ballotproof.spec.lang import (
     require,
 )
 from ballotproof.spec.lang.errors import SpecError, UsageError
+from tests.agree.failing_runs import fails_in_a_run
 
 QUICK = ProverSettings(resources=200_000, thorough=False)
 
@@ -165,6 +166,7 @@ def test_an_inherited_invariant_has_no_obligations_and_proves_the_step() -> None
 def test_a_false_refinement_is_not_proved(protocol: type[Mirrors], unproved: str) -> None:
     """The first two would be, from the invariant in the initial state or after the step."""
     hints = {"dials_initial": ("in_range",), "dials_step": ("in_range", "in_range'")}
+    assert fails_in_a_run(replace(instance(protocol), constants={"extra": 1}), unproved)
     result = prove(heir(protocol, lemmas=hints), QUICK, cache=False)
     assert result.code is ExitCode.INCONCLUSIVE
     assert unproved in [r.name for r in result.unproved]
@@ -207,6 +209,9 @@ def test_a_cached_initial_premise_that_assumed_the_invariant_is_not_reused() -> 
         )
         for x in (Level, StartsAnywhere)
     )
+    negative = replace(alone.instances[0], constants={"start": -1})
+    assert fails_in_a_run(negative, "init/not_negative")
+    assert fails_in_a_run(negative, "any state/same_initial")
     assert [r.name for r in prove(alone, QUICK).unproved] == ["init/not_negative"]
     result = prove(replace(alone, inherits=parent), QUICK)
     assert [r.name for r in result.unproved] == ["any state/same_initial"]
@@ -234,6 +239,7 @@ def test_minimisation_is_refused() -> None:
 
 def test_nothing_is_inherited_from_an_open_proof() -> None:
     parent = replace(ABSTRACT, protocol=Unproved, instances=[instance(Unproved)])
+    assert fails_in_a_run(replace(instance(Unproved), constants={"extra": 1}), "init/hopeful")
     result = prove(heir(Mirrors, parent), QUICK, cache=False)
     assert [r.name for r in result.unproved] == ["any state/in_range"]
 

@@ -14,9 +14,10 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.lang.reflection_cache import caching_reflection
 from tests.agree.paper_programs import check_handler
-from tests.agree.two_engines import compare, loaded
+from tests.agree.two_engines import compare, has_failing_run, loaded
 
 from ..argument.drafts import run_here
 
@@ -28,16 +29,22 @@ GAIN = "return gain >= 0 and all(gain >= x for x in visited)"
 DEFINED, POSITIVE = "request/defined", "request/outputs_are_positive"
 
 
-def list_open(*edits):
+def write(*edits):
     text = TEXT + "MODELS[0] = Model(name='m', protocol=Argument, sizes={Id: 1})\n"
     for old, new in edits:
         assert text.count(old) == 1
         text = text.replace(old, new)
-    with loaded(text) as (model,), caching_reflection():
+    return text
+
+
+def list_open(*edits, only_refuted=False):
+    with loaded(write(*edits)) as (model,), caching_reflection():
         conditions = generate_obligations(build_proof_of_lemmas(model.protocol, [model]))
         own = [x for x in conditions.obligations if x.action_name == "request"]
         results = ArgumentProver(conditions, ProverSettings()).prove(own)
-    return {x.name for x in own if not results[x.name].status.holds}
+    unproved = [results[x.name] for x in own if not results[x.name].status.holds]
+    refuted = [x for x in unproved if any(y.counterexample for y in x.handlers)]
+    return {x.name for x in (refuted if only_refuted else unproved)}
 
 
 def test_true_invariants_prove_the_protocol():
@@ -50,7 +57,6 @@ def test_true_invariants_prove_the_protocol():
         (POWER, "return False"),
         (POWER, "return power > 1 or rounds > 0"),
         (POWER, "return power == 1"),
-        (POWER, "return 0 < power and rounds < 40"),
         (OUTPUTS, "return not self.outputs"),
         (GAIN, "return gain == 0"),
         (GAIN, "return gain >= 0 and all(gain > x for x in visited)"),
@@ -59,12 +65,18 @@ def test_true_invariants_prove_the_protocol():
         ("if x > 0:", "if x != 0:"),
     ],
     ids=[
-        "false", "not at entry", "not preserved", "a late round", "outputs", "before", "visited",
+        "false", "not at entry", "not preserved", "outputs", "before", "visited",
         "a bug in a round", "a bug after an inner loop", "a bug for some elements",
     ],
 )  # fmt: skip
 def test_an_invariant_that_fails_leaves_an_obligation_open(edit):
-    assert DEFINED in list_open(edit)
+    assert DEFINED in list_open(edit, only_refuted=True)
+
+
+def test_an_invariant_that_fails_in_a_late_round_leaves_an_obligation_open():
+    with loaded(TEXT) as (model,):
+        assert roles_of(model.protocol)[0].round_up(None, 2**40) == 2**40  # after 40 rounds
+    assert DEFINED in list_open((POWER, "return 0 < power and rounds < 40"))
 
 
 @pytest.mark.parametrize("exit_", ["break", "return"])
@@ -75,6 +87,7 @@ def test_a_round_that_leaves_the_loop_is_followed(exit_):
         "            if x == 7:\n                self.output({})\n                " + exit_ + "\n"
     )
     assert list_open((first, leave.format(1) + first)) == set()
+    assert has_failing_run(write((first, leave.format(0) + first), ("{1, 3}", "{7}")), states=3)
     assert list_open((first, leave.format(0) + first)) == {POSITIVE}
 
 

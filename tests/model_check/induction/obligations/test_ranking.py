@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import random
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -28,6 +28,7 @@ from ballotproof.model_check.runs.proving.prove_json import proof_to_json
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError, Unsupported
+from ballotproof.spec.lang.execute import Execution
 
 from ..ranked import FUELLED, LEADS_TO, PENDING, SETS, TO_DO, TO_PING, load_proof, prove_quickly
 
@@ -142,6 +143,15 @@ def model_check(found: FoundProof, size: int) -> Any:
     return check(model, engine=Engine.INTERPRET)
 
 
+def list_ranks_around(found: FoundProof, action: str) -> Iterator[tuple[Any, Any]]:
+    """Yield the ranks before and after the first two steps of an action, in plain Python."""
+    execution = Execution(found.proof.instances[0])
+    (state,) = execution.initial()
+    for _ in range(2):
+        before, state = state, next(execution.steps_of(action, state)).state
+        yield tuple(execution.evaluate_method("rank", (), x) for x in (before, state))
+
+
 def open_premises(found: FoundProof) -> list[str]:
     made = prove_quickly(found)
     assert (made.code, made.scope) == (ExitCode.INCONCLUSIVE, None)
@@ -174,7 +184,16 @@ def test_a_protocol_that_is_not_live_is_not_proved(name: str, tmp_path: Path) ->
 @pytest.mark.parametrize("name", WRONG_RANKINGS)
 def test_a_wrong_ranking_is_not_proved(name: str, tmp_path: Path) -> None:
     slots, premise = WRONG_RANKINGS[name]
-    assert premise in open_premises(load_proof(tmp_path, slots))
+    found = load_proof(tmp_path, slots)
+    ranks = list_ranks_around(found, premise.partition("/")[0])
+    if "error" in name:
+        with pytest.raises(SpecError, match="BP50"):
+            list(ranks)
+    elif "lower bound" in name:
+        assert any(after[0] < 0 and after[1:] == before[1:] for before, after in ranks)
+    else:
+        assert any(after > before for before, after in ranks)
+    assert premise in open_premises(found)
 
 
 def test_a_property_without_a_ranking_is_not_counted(tmp_path: Path) -> None:

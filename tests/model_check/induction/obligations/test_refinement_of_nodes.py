@@ -20,6 +20,7 @@ from ballotproof import (
 )
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
+from tests.agree.failing_runs import fails_in_a_run
 
 
 class Id(Sort):
@@ -94,6 +95,7 @@ def test_a_handler_takes_a_sequence_of_steps(mapping, left):
     proof = Proof(
         name="nodes", protocol=Candidates, of=Candidates, instances=[model], refinements=[mapping]
     )
+    assert fails_in_a_run(model, f"request/{mapping}_step", states=20) == bool(left)
     result = prove(proof, ProverSettings(thorough=False), cache=False)
     assert f"request/{mapping}_step" in result.results
     assert [x.name for x in result.unproved] == left

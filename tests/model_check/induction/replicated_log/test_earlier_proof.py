@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.discovery.discover import find_models, find_proofs
 from ballotproof.model_check.induction.inference.terms import compare, fold, loop, name, variable
 from ballotproof.model_check.induction.replicated_log import last_proof
 from ballotproof.model_check.induction.replicated_log.earlier_proof import (
@@ -24,6 +24,7 @@ from ballotproof.model_check.runs.proving.log_proofs import EFFORTS
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.runs.stages import bug_search
 from ballotproof.proofs.replicated_log import nodes_raft
+from tests.agree.failing_runs import fails_in_a_run, play_figure_8
 
 from .subjects import SAVED, copy, start_of
 
@@ -87,6 +88,7 @@ def test_closed_obligations_count_only_for_the_same_code_and_lemmas(tmp_path):
     first = attempt(load("default=0) + 1"))
     closed = {cell: first.known}
     assert attempt(load("default=0) + 1"), closed).status is ProofStatus.KNOWN
+    assert fails_in_a_run(load("default=0)").instances[0], cell)
     assert attempt(load("default=0)"), closed).status is ProofStatus.UNKNOWN
     lemma = next(x for x in first.lemmas if x.endswith("_listed"))
     without = replace(load("default=0) + 1"), candidates=(lemma,), lemmas={})
@@ -114,15 +116,24 @@ def prove_edit(monkeypatch, tmp_path):
     return run
 
 
+HEAD = "class NoOpNode(Raft):\n"
+HASTY = f"""{HEAD}    def may_commit(self, index: int) -> bool:
+        return self.term_at(index) == self.current_term or self.current_term > 99
+
+"""
+
+
+def test_the_unsafe_variant_fails_in_figure_8_from_term_100_on(tmp_path):
+    model = find_models(copy("raft_noop", tmp_path, HEAD, HASTY))[1].model
+    assert [bool(play_figure_8(model, x)) for x in (1, 100)] == [False, True]
+
+
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_an_unsafe_variant_is_not_proved_from_its_base_or_its_safe_twin(prove_edit, monkeypatch):
     """The bug is that of Figure 8, from term 100 on, so only the prover can reject it."""
-    head = "class NoOpNode(Raft):\n"
-    rule = "    def may_commit(self, index: int) -> bool:\n"
-    rule += "        return self.term_at(index) == self.current_term or self.current_term > 99\n\n"
     with pytest.raises(GaveUpError):
-        prove_edit("raft_noop", head, head + rule)
+        prove_edit("raft_noop", HEAD, HASTY)
     searched, search = set(), Selection._prove_part
     monkeypatch.setattr(
         Selection,
@@ -133,7 +144,7 @@ def test_an_unsafe_variant_is_not_proved_from_its_base_or_its_safe_twin(prove_ed
     assert (safe.code, safe.log.started_from) == (0, "RaftCluster")
     assert len(searched) < safe.log.lemmas // 3
     with pytest.raises(GaveUpError):
-        prove_edit("raft_noop", head, head + rule)
+        prove_edit("raft_noop", HEAD, HASTY)
 
 
 def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch, tmp_path):

@@ -2,6 +2,7 @@
 proof, and requires that exactly the obligations which depend on it are solved again."""
 
 import ast
+from dataclasses import replace
 from importlib.util import resolve_name
 from itertools import count
 from pathlib import Path
@@ -15,6 +16,7 @@ from ballotproof.model_check.induction.solving.prover import Prover, ProverSetti
 from ballotproof.model_check.native.machine.cache import VARIABLE
 from ballotproof.model_check.passes import inline
 from ballotproof.model_check.runs.proving.prove import prove
+from tests.agree.failing_runs import fails_in_a_run
 
 SOURCE = """
 from ballotproof.spec.lang import *
@@ -167,6 +169,9 @@ NEGATIVE = {"up/never_negative", "down/never_negative"}
 def test_an_edit_repeats_the_obligations_that_depend_on_it(run, old, new, again, unproved):
     result, solved = run(old, new)
     assert (solved, {r.name for r in result.unproved}) == (again, unproved)
+    (model,) = result.conditions.proof.instances
+    for name in unproved:
+        assert fails_in_a_run(replace(model, constants={"least": -1 if "!=" in new else 10}), name)
 
 
 def test_no_handler_is_selected_for_a_local_that_changes(run):
@@ -177,6 +182,8 @@ def test_no_handler_is_selected_for_a_local_that_changes(run):
             by = 1
         self.pair = lower(self.pair, by)"""
     result, _ = run("self.handle(Down(STEP))", either)
+    (model,) = result.conditions.proof.instances
+    assert fails_in_a_run(replace(model, constants={"least": 10}), "down/never_negative")
     assert [r.name for r in result.unproved] == ["down/never_negative"]
 
 

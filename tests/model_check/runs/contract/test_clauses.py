@@ -98,7 +98,11 @@ def test_code_that_can_make_a_command_gets_a_monitor():
 )
 def test_induction_proves_no_validity_for_a_command_that_nobody_submitted(node, constants):
     model = model_of(node)
-    assert not is_proved(replace(model, constants={**model.constants, **constants}), "validity")
+    model = replace(model, constants={**model.constants, **constants})
+    monitored = monitor_model(model, ("validity",))
+    failure = search_by_rounds(monitored, is_translated=True, effort=SHARE_OF_EFFORT).failure
+    assert failure.violation.name == "applies_only_submitted"
+    assert not is_proved(model, "validity")
 
 
 def test_the_monitor_of_validity_agrees_with_the_text():
