@@ -2,6 +2,10 @@
 
 import pytest
 
+from ballotproof.model_check.discovery.companions import companions_of
+from ballotproof.spec.lang.errors import UsageError
+from ballotproof.spec.paxos import single_decree
+
 from ...docs.command import run_here
 
 BASE = """
@@ -91,3 +95,18 @@ def test_a_wrong_declaration_is_explained(old, new, text, tmp_path):
     write(tmp_path, BASE.replace(old, new))
     code, said = run_variant("check", "= False", "= not self.is_free", tmp_path)
     assert (code in (64, 65), text in said) == (True, True), said
+
+
+@pytest.mark.parametrize(
+    ("declared", "said"),
+    [
+        ("proof", "needs a dict"),
+        ({"only_if_named": "yes"}, "needs True or False"),
+        ({"proof": 1}, "needs the name of a module"),
+        ({"instances": "Id=5"}, "needs a list of texts"),
+    ],
+)
+def test_a_value_of_the_wrong_type_is_refused(declared, said, monkeypatch):
+    monkeypatch.setattr(single_decree, "COMPANIONS", {single_decree.SingleDecree: declared}, False)
+    with pytest.raises(UsageError, match=said):
+        companions_of(single_decree.SingleDecree)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -39,14 +38,7 @@ class Tiny(Protocol):
 MODEL = 'MODELS = [Model(name="one node", protocol=Tiny, sizes={Node: 1})]\n'
 
 
-@pytest.fixture(autouse=True)
-def _unchanged_imports() -> Iterator[None]:
-    path, modules = list(sys.path), set(sys.modules)
-    yield
-    sys.path[:] = path
-    for name in set(sys.modules) - modules:
-        if not name.startswith("ballotproof"):
-            del sys.modules[name]
+pytestmark = pytest.mark.usefixtures("unchanged_imports")
 
 
 def written(folder: Path, text: str, name: str = "mine.py") -> str:

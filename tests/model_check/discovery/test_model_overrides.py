@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from enum import Enum
 from typing import Any
 
@@ -14,11 +15,13 @@ from ballotproof.model_check.discovery.model_overrides import (
     parse_constant,
     parse_network,
     parse_quorum,
+    refuse_faults_without_effect,
 )
-from ballotproof.spec.lang import BagNetwork, FifoNetwork, Model, SetNetwork
+from ballotproof.spec.lang import BagNetwork, FifoNetwork, Map, Model, SetNetwork
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.paxos.single_decree import MODELS, SingleDecree
 from ballotproof.spec.voting import Acceptor, Quorum
+from tests.agree.two_engines import loaded
 
 from ..answers.test_itf import MODEL, Node, Term
 from ..lock import Client, Lock
@@ -156,3 +159,50 @@ def test_constants(text: str, annotation: Any, value: object) -> None:
 def test_what_is_no_constant_of_its_type(text: str, annotation: Any) -> None:
     with pytest.raises(UsageError, match=f"'{text}' is not a "):
         parse_constant(text, annotation, "c=" + text)
+
+
+FAULTS = """
+from ballotproof import *
+from ballotproof import Cluster, Node
+class Id(Sort): ...
+class Idle(Node[Id, int]): pass
+class Idles(Cluster[Idle]): pass
+class Plain(Protocol): pass
+class Sorted(Protocol):
+    up: Set[Id]
+class Heir(Sorted): pass
+class Crashes(Protocol):
+    max_crashes = Const[int]()
+    @action
+    def crash(self) -> None: pass
+MODELS = {x.__name__: x for x in (Idles, Plain, Crashes)}
+"""
+
+
+@pytest.mark.parametrize(
+    ("name", "faults", "said"),
+    [
+        ("Idles", {"restarts": 1}, "is node code"),
+        ("Idles", {"network": "bag"}, "is node code"),
+        ("Plain", {"network": "bag"}, "without a Network field"),
+        ("Crashes", {"restarts": 1}, "its own action crash; bound it with --const max_crashes=N"),
+    ],
+)
+def test_a_fault_without_an_effect_is_refused(name, faults, said) -> None:
+    with loaded(FAULTS) as protocols:
+        refuse_faults_without_effect(protocols[name], Overrides())
+        with pytest.raises(UsageError, match=said):
+            refuse_faults_without_effect(protocols[name], Overrides(**faults))
+
+
+def test_the_protocol_that_has_a_sort_is_named() -> None:
+    with loaded(FAULTS) as protocols, pytest.raises(UsageError) as raised:
+        apply_overrides(Model(name="m", protocol=protocols["Plain"]), Overrides(sizes=["Id=2"]))
+    assert re.findall(r"::(\w+)", str(raised.value)) == ["Idles", "Sorted"]
+
+
+def test_a_tuple_has_each_of_its_items_and_a_map_each_key_once() -> None:
+    assert parse_constant("1:true", tuple[int, bool], "c") == (1, True)
+    for text, annotation in (("1", tuple[int, bool]), ("1:2,1:3", Map[int, int])):
+        with pytest.raises(UsageError, match="--const c"):
+            parse_constant(text, annotation, "c")

@@ -8,6 +8,7 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.explore.system import UnusedCodeWarning
 from ballotproof.model_check.runs.plans import stage as stage_module
+from ballotproof.model_check.runs.plans import stage_modules
 from ballotproof.model_check.runs.plans.check import CHECK
 from ballotproof.model_check.runs.plans.judge import describe_stage, judge
 from ballotproof.model_check.runs.plans.names import PROOF, WRITTEN
@@ -238,3 +239,7 @@ def test_a_fault_is_told_to_the_supervisor_when_its_stage_returns(monkeypatch):
     monkeypatch.setattr(stage_module, "tell_supervisor", lambda **news: told.append(news))
     play("passed bug")
     assert {"failures": [(ExitCode.SAFETY, "a bug")]} in told
+
+
+def test_only_the_name_of_a_stage_is_imported_on_request():
+    assert not hasattr(stage_modules, "missing")

@@ -175,3 +175,42 @@ def test_a_walk_refutes_only_if_the_protocol_can_take_it(replayed, script, code,
 
 def test_a_stop_before_the_first_search_has_a_report():
     assert Inference(proof_subject(), {}).build_incomplete_result("late").reason == "late"
+
+
+def test_an_open_search_of_the_generalised_protocol_is_followed_by_an_exact_one(infer):
+    search = new_search({"vocabulary.protocol.is_exact": False, RUNS: [False, False]})
+    assert infer({}, search)[0] == NO_LEMMA
+    assert Inference.start_search.call_count == 2
+
+
+@pytest.mark.parametrize("is_exact", [True, False])
+def test_a_proof_without_instances_gets_those_of_the_exact_protocol(is_exact, infer, monkeypatch):
+    def sample(bounds):
+        search.walks = {Mock(bounds=bounds): []}
+
+    search = new_search({"vocabulary.protocol.is_exact": is_exact, "walks": {}})
+    search.encode_and_sample_instance = sample
+    stub(monkeypatch, inference, initial_instance_sizes=[SMALL], models_covering_actions=["model"])
+    monkeypatch.setattr(inference, "replace", lambda x, **new: vars(x).update(new) or x)
+    script = {"start.proof.instances": [], PROVE: [PROVED]}
+    script |= dict.fromkeys(("settings", "quick_prover_settings"), Mock(resources=1, is_inferred=0))
+    outcome, subject = infer(script, search)
+    assert (outcome, subject.start.proof.instances) == (Concluded(PROVED), ["model"])
+    assert Inference.start_search.call_count == (1 if is_exact else 2)
+
+
+def test_a_refusal_of_the_generalised_protocol_needs_no_exact_search(infer):
+    search = new_search({"vocabulary.protocol.is_exact": False})
+    assert infer(UNREADABLE, search)[0] == Concluded(EMPTY, NOT_FIRST_ORDER)
+    assert Inference.start_search.call_count == 1
+
+
+def test_a_hard_obligation_is_tried_again_with_minimal_hints(infer):
+    hard = proof_result(ExitCode.INCONCLUSIVE, [Mock(status=ProofStatus.UNKNOWN, model_sizes=())])
+    assert infer({PROVE: [hard, PROVED]}, new_search())[0] == Concluded(PROVED)
+    assert inference.add_inferred_lemmas.call_args.args[2] == {hard.unproved[0].name}
+
+
+def test_no_larger_instance_follows_from_none():
+    search = new_search({"instances": []})
+    assert [*Inference(proof_subject(), {}).next_instance_sizes(search, None)] == []

@@ -33,3 +33,19 @@ def test_majorities_are_assumed_only_where_they_fit(script, answers, outcome, mo
     variant = {"start.inherited": Mock(), "start.overrides": [], "start.models": []}
     variant |= {"start.proof.protocol": raft.MODELS[0].protocol, PROVE: [PROVED]}
     assert majorities.run(proof_subject(variant | script), new_turn()) == outcome
+
+
+def test_only_an_action_that_compares_a_count_of_the_nodes_needs_majorities(monkeypatch):
+    counted, action = Mock(), Mock()
+    counted.measure.of.name = "Id"
+    stub(monkeypatch, majorities, _may_count=True)
+    stub(monkeypatch, majorities, QueryEncoder=Mock(thresholds=Mock(found={1: counted})))
+    conditions = Mock(**{"spec.actions": [action]})
+    found = [majorities._list_counting_actions(conditions, x) for x in ("Id", "Command")]
+    assert found == [[action.name], []]
+
+
+def test_no_obligation_is_not_taken_for_all_obligations():
+    subject = Mock()
+    assert majorities._are_proved(subject, None, [])
+    subject.begin_phase.assert_not_called()

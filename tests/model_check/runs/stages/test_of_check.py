@@ -23,6 +23,7 @@ from ballotproof.model_check.runs.stages import (
     recovery,
 )
 from ballotproof.model_check.runs.variant_checks import node_growth
+from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal
 from ballotproof.spec.nodes import raft
 from ballotproof.spec.paxos import single_decree
@@ -298,3 +299,52 @@ def test_a_call_with_its_own_nodes_gets_no_larger_model_of_progress(check_progre
     own = Found(Mock(sizes=dict.fromkeys(raft.MODELS[0].sizes, 1)))
     script = {"keeps_nodes": True, "list_expected_to_hold.return_value": [own]}
     assert check_progress([STALL], script) == (Passed, "")
+
+
+def test_a_spent_budget_is_named_if_no_larger_instance_was_searched(monkeypatch):
+    stub(monkeypatch, larger_searches, has_spent_budget=True)
+    stub(
+        monkeypatch, larger_searches, LargerInstances=Mock(**{"search_declared.return_value": None})
+    )
+    outcome = larger_searches.run(new_subject({"verdicts": [Mock()]}), new_turn())
+    assert outcome == NotApplicable("an instance was too large")
+
+
+@pytest.mark.parametrize(
+    ("obstacle", "exact", "is_checked"),
+    [(None, Passed(), True), (None, REFUTED, False), ("it does not fit", Passed(), False)],
+)
+def test_a_doubted_clause_counts_only_if_its_exact_monitor_passes(
+    obstacle, exact, is_checked, monkeypatch
+):
+    stub(monkeypatch, clause_plan, plan_clauses=clause_plan.ClausePlan((), ("order",), {}))
+    stub(monkeypatch, contract, find_doubt=Mock(reason="it skips"), why_not_monitored=obstacle)
+    monkeypatch.setattr(contract, "_sample", Mock(side_effect=[Passed(), exact]))
+    assert contract._check_clauses(new_subject(), turn := new_turn(), [Mock()]) == Passed()
+    assert [x.message for x in turn.warnings] == ["order was not checked: it skips"] * (
+        not is_checked
+    )
+    assert bool(turn.covered) == is_checked
+
+
+def test_a_violated_guarantee_is_reported_with_its_command(monkeypatch):
+    swept = Mock(failure=Mock(verdict=Mock(Violated)))
+    stub(monkeypatch, portfolio, guarantee_names=["safe"], build_portfolio=swept)
+    stub(monkeypatch, portfolio, replace=None, _search=None, format_reproduction_command="check")
+    monkeypatch.setattr(portfolio.GuaranteeStatus, "violated", lambda _, where: where)
+    assert portfolio._search_guarantees(Mock(), new_turn(), Mock()) == "with `check`"
+
+
+def test_features_get_no_model_of_progress(monkeypatch):
+    stub(monkeypatch, progress, liveness_property_names=[], _pair_with_known=[True])
+    stub(monkeypatch, progress, description_of=Mock(faulty_role=None), has_features=True)
+    outcome = progress.run(new_subject(), new_turn())
+    assert outcome == NotApplicable("features have too many states for its models")
+
+
+@pytest.mark.parametrize(
+    ("is_cluster", "expected"), [(True, HELD), (False, (Open, "progress was not checked (m): no"))]
+)
+def test_only_node_code_is_searched_again_after_a_refusal(is_cluster, expected, check_progress):
+    refusal = SpecError("BP101", "no", "", None)
+    assert check_progress([refusal, HOLDS], is_cluster=is_cluster) == expected

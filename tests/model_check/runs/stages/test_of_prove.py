@@ -9,11 +9,18 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.induction.replicated_log.last_proof import LastProofCache
 from ballotproof.model_check.induction.vacuity_witnesses import InvariantViolation
-from ballotproof.model_check.runs.plans.names import AGAIN, GIVEN, THEOREM
-from ballotproof.model_check.runs.plans.stage import CannotRun, NotApplicable, Open, Passed
+from ballotproof.model_check.runs.plans.names import AGAIN, GIVEN, MAJORITIES, THEOREM
+from ballotproof.model_check.runs.plans.stage import (
+    CannotRun,
+    NotApplicable,
+    Open,
+    Passed,
+    Postponed,
+)
 from ballotproof.model_check.runs.proving import log_proofs
 from ballotproof.model_check.runs.proving.inference_result import MISREADINGS, LogReport
 from ballotproof.model_check.runs.stages import (
+    base_record,
     bug_search,
     contract_proof,
     given_lemmas,
@@ -335,3 +342,42 @@ def test_routine_lemmas_are_generated_only_for_node_code():
     subject = proof_subject({"is_node_code": False})
     assert isinstance(plumbing.run(subject, new_turn()), NotApplicable)
     subject.begin_phase.assert_not_called()
+
+
+@pytest.mark.parametrize(
+    ("script", "queries", "earlier", "outcome"),
+    [
+        ({}, ["query"], [MAJORITIES], Concluded(PROVED)),
+        ({}, ["query"], [], Postponed("a count may need majorities", MAJORITIES)),
+        ({}, [], [MAJORITIES], NotApplicable("its base has no record")),
+        ({"effort.least": True}, ["query"], [], NotApplicable("its base has no record")),
+    ],
+)
+def test_the_record_of_a_base_is_tried_after_majorities(
+    script, queries, earlier, outcome, monkeypatch
+):
+    stub(monkeypatch, base_record, read_own_record=Mock(queries=queries), counts_votes=True)
+    stub(monkeypatch, base_record, replace=Mock())
+    variant = VARIANT | {"is_variant_of_log": True, "effort.least": False, PROVE: [PROVED]}
+    turn = new_turn(dict.fromkeys(earlier, Passed()))
+    assert base_record.run(proof_subject(variant | script), turn) == outcome
+
+
+def test_a_run_that_breaks_a_given_lemma_ends_each_further_try(try_lemmas):
+    false = Concluded(EMPTY, "a given lemma is false")
+    assert try_lemmas({PROVE: [UNPROVED, PROVED, VIOLATED]})[0] == false
+    turn = new_turn({GIVEN: try_lemmas({PROVE: [UNPROVED, UNPROVED]})[0]})
+    assert given_lemmas.retry(proof_subject({PROVE: [VIOLATED]}), turn) == false
+
+
+@pytest.mark.usefixtures("theorem")
+def test_a_run_that_breaks_the_lemmas_of_the_theorem_ends_the_plan():
+    assert log_theorem.run(proof_subject({PROVE: [VIOLATED]}), new_turn(AFTER_GIVEN)) == REFUTED
+
+
+def test_a_doubt_about_an_unproved_clause_is_a_warning(monkeypatch):
+    stub(monkeypatch, contract_proof, describe_comparison=(), warn_of_missing_data=())
+    stub(monkeypatch, contract_proof, find_doubt=Mock(reason="it skips"))
+    contract_proof._explain(Mock(), ["order"], turn := new_turn())
+    assert [x.message for x in turn.warnings] == ["order was not proved: it skips"]
+    assert turn.items == {"order"}
