@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
-from ballotproof.model_check.discovery import importing
+from ballotproof.model_check.discovery import discover, importing
 from ballotproof.model_check.discovery.discover import (
     SPEC,
     FoundModel,
@@ -243,3 +244,22 @@ def test_an_environment_beside_a_specification_keeps_its_bytecode(tmp_path, monk
 def test_a_model_is_found_under_the_short_name_of_its_module() -> None:
     found = find_models("two_phase/3-resource-managers")
     assert [f.identity for f in found] == ["commit.two_phase/3-resource-managers"]
+
+
+@pytest.mark.critical
+def test_modules_that_are_slow_to_load_are_found_by_name(monkeypatch: pytest.MonkeyPatch) -> None:
+    def load(names):
+        return [
+            Mock(module=x, model=Mock(protocol=SingleDecree), **{"proof.name": x}) for x in names
+        ]
+
+    monkeypatch.setattr(discover, "shipped_proofs", load)
+    monkeypatch.setattr(discover, "shipped_models", load)
+    assert [x.proof.name for x in discover.find_proofs("impl.raft/progress")] == [
+        "impl.progress.raft"
+    ]
+    assert [x.module for x in discover.find_proofs("nodes.features.pre_vote")] == [
+        "nodes.features.pre_vote"
+    ]
+    assert [x.module for x in find_models("broken.deployed")] == ["broken.deployed"]
+    assert find_protocol("broken.deployed::SingleDecree") is SingleDecree

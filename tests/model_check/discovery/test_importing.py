@@ -1,6 +1,7 @@
 """A file is imported as it stands, and neither changes another nor is taken for one."""
 
 import sys
+import sysconfig
 from pathlib import Path
 
 import pytest
@@ -126,3 +127,16 @@ def test_a_companion_and_what_it_imports_get_the_copy_of_a_base(load):
     assert (made.LIMIT, made.Middle.__base__) == (2, copy.Base)
     homes = [copied_bases.find_lasting_home(x.__name__, "LIMIT") for x in (made, companion)]
     assert homes == ["copied", "companion"]
+
+
+def test_the_checker_gets_a_standard_module_that_a_users_file_shadows(load):
+    load({"colorsys.py": "", "neighbour.py": ""})
+    found = importing._LocalImportFinder.find_spec("colorsys")
+    assert Path(found.origin).parent == Path(sysconfig.get_path("stdlib"))
+
+
+def test_a_neighbour_is_loaded_uncached_in_a_new_process(load, monkeypatch):
+    others = [x for x in sys.meta_path if x is not importing._LocalImportFinder]
+    monkeypatch.setattr(sys, "meta_path", others)
+    module = load({"second.py": "", "first.py": "import second"})
+    assert isinstance(module.second.__loader__, importing._UncachedLoader)

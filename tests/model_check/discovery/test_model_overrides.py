@@ -206,3 +206,9 @@ def test_a_tuple_has_each_of_its_items_and_a_map_each_key_once() -> None:
     for text, annotation in (("1", tuple[int, bool]), ("1:2,1:3", Map[int, int])):
         with pytest.raises(UsageError, match="--const c"):
             parse_constant(text, annotation, "c")
+
+
+def test_a_new_size_leaves_the_cluster_of_a_model_alone() -> None:
+    with loaded(FAULTS) as protocols:
+        model = Model(name="m", protocol=protocols["Idles"], network=BagNetwork(1))
+        assert apply_overrides(model, Overrides(sizes=["Id=2"])).protocol is model.protocol

@@ -42,8 +42,22 @@ def outcome_of(case):
     return " ".join(["agrees", *sorted(found.codes), *sorted(found.broken)])
 
 
-@pytest.mark.parametrize("case", CASES)
+WITH_WARNINGS = [x for x in CASES if split_into_parts(x).keys() & {"node", "cluster"}]
+
+
+@pytest.mark.parametrize("case", [x for x in CASES if x not in WITH_WARNINGS])
 def test_a_text_has_its_outcome(case):
+    compare_outcome(case)
+
+
+@pytest.mark.critical
+def test_node_code_has_its_warnings():
+    """It has no parameters, so that `make test` runs every case."""
+    for case in WITH_WARNINGS:
+        compare_outcome(case)
+
+
+def compare_outcome(case):
     outcome = outcome_of(case)
     if os.environ.get("UPDATE_GOLDEN"):
         entry, line = rf"(?m)^{re.escape(case)}\n(  .*\n)?", f"  {outcome}\n" if outcome else ""
@@ -51,7 +65,7 @@ def test_a_text_has_its_outcome(case):
             re.sub(entry, lambda _: f"{case}\n{line}", FILE.read_text("utf-8")), "utf-8"
         )
     else:
-        assert outcome == CASES[case] or (outcome.startswith("agrees") and not CASES[case])
+        assert outcome == CASES[case] or (outcome.startswith("agrees") and not CASES[case]), case
 
 
 def test_an_assertion_is_refused_if_python_would_skip_it(monkeypatch):

@@ -99,3 +99,22 @@ def test_every_shipped_proof_is_found_by_module_and_class() -> None:
         assert f in find_proofs(f.identity)
     with pytest.raises(UsageError, match="did you mean Consensus"):
         find_proofs("consenus")
+
+
+@pytest.mark.critical
+def test_no_selection_is_every_obligation() -> None:
+    conditions = generate_obligations(Proof(name="x", protocol=Consensus, of=Consensus))
+    assert conditions.select_obligations([]) == conditions.obligations
+
+
+@pytest.mark.critical
+def test_a_proof_may_not_change_an_action() -> None:
+    class Stricter(Consensus):
+        choose = None
+
+        @action
+        def wait(self) -> None:
+            pass
+
+    with pytest.raises(SpecError, match="choose"):
+        generate_obligations(Proof(name="x", protocol=Stricter, of=Consensus))

@@ -5,6 +5,7 @@ The model checker is the reference for what fairness and the temporal forms mean
 
 from __future__ import annotations
 
+import hashlib
 import json
 import random
 from collections.abc import Iterator, Mapping
@@ -16,12 +17,14 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode, Holds, Violated
 from ballotproof.model_check.checking.check import check
-from ballotproof.model_check.discovery.discover import FoundProof
+from ballotproof.model_check.discovery.discover import FoundProof, find_proofs
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.induction.certificates import checker
 from ballotproof.model_check.induction.obligations import enabledness, ranking
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
+from ballotproof.model_check.ir.show import show
 from ballotproof.model_check.runs.proving.certify import Certifier
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.runs.proving.prove_json import proof_to_json
@@ -30,7 +33,18 @@ from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.execute import Execution
 
-from ..ranked import FUELLED, LEADS_TO, PENDING, SETS, TO_DO, TO_PING, load_proof, prove_quickly
+from ... import golden
+from ..ranked import (
+    FUELLED,
+    LEADS_TO,
+    PENDING,
+    SETS,
+    TO_DO,
+    TO_PING,
+    load_proof,
+    prove_quickly,
+    write_proof,
+)
 
 Slots = Mapping[str, str]
 
@@ -362,3 +376,30 @@ def test_whatever_is_proved_holds_at_small_sizes(seeds: range, tmp_path: Path, s
             assert not isinstance(model_check(found, size), Violated), f"seed {seed}, size {size}"
     print(f"{proved} proved and {violated} violated of {len(seeds)}")
     assert min(proved, violated) >= len(seeds) // 6
+
+
+@pytest.mark.critical
+def test_each_ranking_has_its_recorded_premises(tmp_path: Path) -> None:
+    """`make test` has time to prove only a few of them."""
+    shared = {"start_fairness": "weakly_fair(Jobs.start, Jobs.disturb)"}
+    lines = []
+    for name, slots in (CORRECT | {"two actions": shared}).items():
+        conditions = ranking.add_ranking_obligations(
+            generate_obligations(load_proof(tmp_path, slots).proof)
+        )
+        lines.append(name)
+        for key, premise in conditions.premises.items():
+            formula = show(premise.formula.value)
+            lines.append(f"  {key} {hashlib.sha256(formula.encode()).hexdigest()[:12]}")
+    golden.check("\n".join(lines) + "\n", "ranking_premises.txt")
+
+
+@pytest.mark.critical
+def test_progress_may_use_the_lemmas_that_a_helpful_condition_cites(tmp_path: Path) -> None:
+    file = write_proof(tmp_path, FUELLED)
+    head = "def must_start(self) -> bool:"
+    file.write_text(file.read_text().replace(head, f'{head}\n        "By `fuelled`."'))
+    conditions = ranking.add_ranking_obligations(
+        generate_obligations(find_proofs(str(file))[0].proof)
+    )
+    assert conditions.lemmas_cited_in_docstring("completes_can_progress") == ("fuelled",)

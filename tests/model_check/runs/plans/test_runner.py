@@ -10,7 +10,7 @@ from ballotproof.model_check.explore.system import UnusedCodeWarning
 from ballotproof.model_check.runs.plans import stage as stage_module
 from ballotproof.model_check.runs.plans import stage_modules
 from ballotproof.model_check.runs.plans.check import CHECK
-from ballotproof.model_check.runs.plans.judge import describe_stage, judge
+from ballotproof.model_check.runs.plans.judge import Inventory, describe_stage, judge
 from ballotproof.model_check.runs.plans.names import PROOF, WRITTEN
 from ballotproof.model_check.runs.plans.prove import FIND_PROOF, PROVE
 from ballotproof.model_check.runs.plans.runner import Runner
@@ -21,6 +21,7 @@ from ballotproof.model_check.runs.plans.stage import (
     Open,
     Passed,
     Postponed,
+    Record,
     Refuted,
     Stage,
     conclude,
@@ -243,3 +244,16 @@ def test_a_fault_is_told_to_the_supervisor_when_its_stage_returns(monkeypatch):
 
 def test_only_the_name_of_a_stage_is_imported_on_request():
     assert not hasattr(stage_modules, "missing")
+
+
+def test_only_a_pass_warns_of_what_nothing_has_covered():
+    inventory = Inventory({"item": "a warning"})
+    outcomes = Established(), Refuted(ExitCode.SAFETY)
+    warnings = [judge([Record("stage", x)], inventory=inventory).warnings for x in outcomes]
+    assert warnings == [("a warning",), ()]
+
+
+def test_the_stages_after_an_interrupt_name_it():
+    runner = Runner([Stage(x, lambda: None) for x in ("first", "second")], None, Deadline())
+    runner.interrupt()
+    assert runner.outcomes["second"] == NotApplicable("it was interrupted")

@@ -214,3 +214,19 @@ def test_a_hard_obligation_is_tried_again_with_minimal_hints(infer):
 def test_no_larger_instance_follows_from_none():
     search = new_search({"instances": []})
     assert [*Inference(proof_subject(), {}).next_instance_sizes(search, None)] == []
+
+
+def test_a_verdict_of_one_search_ends_the_others(infer, monkeypatch):
+    stub(monkeypatch, Inference, other_searches=iter([other := new_search()]))
+    assert infer({PROVE: [VIOLATED]}, new_search())[0] == REFUTED
+    other.run.assert_not_called()
+
+
+def test_a_lemma_that_a_run_breaks_is_not_replaced_by_another(infer):
+    search = new_search({"avoid_predicate_of.return_value": True})
+    assert infer({PROVE: [UNPROVED, VIOLATED]}, search)[0] == INDUCTIVE
+
+
+def test_the_lemmas_of_an_open_search_are_kept_for_the_next(infer):
+    infer({}, new_search({RUNS: [False], "lemmas": ["lemma"], "claims": {"lemma": "claim"}}))
+    assert [*inference.LemmaCache().write.call_args.args[0]] == [("lemma", "claim")]

@@ -348,3 +348,40 @@ def test_features_get_no_model_of_progress(monkeypatch):
 def test_only_node_code_is_searched_again_after_a_refusal(is_cluster, expected, check_progress):
     refusal = SpecError("BP101", "no", "", None)
     assert check_progress([refusal, HOLDS], is_cluster=is_cluster) == expected
+
+
+def test_a_model_that_selects_agreement_is_sampled_for_the_other_clauses(monkeypatch):
+    stub(monkeypatch, contract, _check_clauses=Passed())
+    script = {"contract": Mock(agreement="same"), "is_left_to_first": True}
+    script["list_expected_to_hold.return_value"] = [Found(Mock(properties=["same"]))]
+    assert contract.run(new_subject(script), new_turn()) == Passed()
+
+
+def test_no_larger_instance_is_no_pass(monkeypatch):
+    instances = Mock(**{"search_declared.return_value": None})
+    stub(monkeypatch, larger_searches, LargerInstances=instances)
+    outcome = larger_searches.run(new_subject(), new_turn())
+    assert outcome == NotApplicable("the protocol inherits no larger instance")
+
+
+def test_no_model_of_progress_is_no_pass(monkeypatch):
+    stub(monkeypatch, progress, liveness_property_names=[], _pair_with_known=[])
+    outcome = progress.run(new_subject({"is_node_code": False}), new_turn())
+    assert outcome == NotApplicable("the protocol has no base with models of progress")
+
+
+def test_a_taken_name_gets_no_search_on_tables(monkeypatch):
+    stub(monkeypatch, progress, _find_clash="x", look_for_stall_on_tables=NoStall(), list_tested=[])
+    assert progress.ProgressCheck(new_subject(), new_turn())._try_on_tables(Mock()) is None
+
+
+def test_a_failed_sweep_is_told_at_once_and_a_failed_guarantee_is_final(monkeypatch):
+    stub(monkeypatch, portfolio, _search=None, tell_supervisor=None, is_shipped_model=False)
+    stub(monkeypatch, portfolio, replace=Mock(verdict="violated"), violates_only_auxiliary=False)
+    subject = Mock(**{"result.portfolio.exit_code.return_value": ExitCode.SAFETY})
+    subject.options.properties = ()
+    assert isinstance(portfolio.run(subject, new_turn()), Refuted)
+    portfolio.tell_supervisor.assert_called_once_with(conclusion=(ExitCode.SAFETY, ["violated"]))
+    assert portfolio.sweep_guarantees(subject, new_turn()) == NotApplicable(
+        "a guarantee has failed"
+    )

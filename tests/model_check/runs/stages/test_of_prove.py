@@ -170,7 +170,8 @@ def test_order_is_proved_refuted_or_left_out(selected, is_proved, broken, expect
     stub(monkeypatch, contract_proof, prove_clause=is_proved, refute_written_proof=broken)
     subject = MagicMock(answer=Fields(Fields(conditions=Mock(proof=Fields()), witnesses=Fields())))
     subject.run.options.selected_properties = selected
-    kind = type(contract_proof.run(subject, new_turn())).__name__
+    kind = type(contract_proof.run(subject, turn := new_turn())).__name__
+    assert turn.covered == ["left to `check`: progress (contract)"] * (kind == "Passed")
     assert (kind, subject.answer.code, subject.answer.result.proved_clauses) == expected
 
 
@@ -381,3 +382,26 @@ def test_a_doubt_about_an_unproved_clause_is_a_warning(monkeypatch):
     contract_proof._explain(Mock(), ["order"], turn := new_turn())
     assert [x.message for x in turn.warnings] == ["order was not proved: it skips"]
     assert turn.items == {"order"}
+
+
+def test_the_same_quorums_need_no_new_start(monkeypatch):
+    subject = proof_subject()
+    stub(monkeypatch, given_lemmas, adapt_to_new_quorums=subject.start)
+    assert given_lemmas.adapt_quorums(subject, new_turn()) == NotApplicable("no quorum has changed")
+
+
+@pytest.mark.parametrize(
+    ("script", "attempts"),
+    [({"start.inherited": None, "given.optional": []}, 0), ({"is_node_code": False}, 1)],
+    ids=["no lemmas", "a specification"],
+)
+def test_only_a_variant_of_node_code_gets_a_second_try(script, attempts, try_lemmas):
+    outcome, subject = try_lemmas(script | {PROVE: [UNPROVED, PROVED, PROVED]})
+    assert (outcome.value.nearly_proved, subject.prove.call_count) == (None, attempts)
+
+
+def test_a_forgotten_loop_is_named_before_the_search_for_lemmas(monkeypatch):
+    stub(monkeypatch, refusals, has_effects=False)
+    subject = proof_subject({"forgotten_loops.return_value": ["a loop"]})
+    assert refusals.refuse_unreadable_code(subject, new_turn()) == Passed()
+    subject.status.show_once.assert_called_once()

@@ -88,3 +88,14 @@ def test_an_error_that_no_candidate_has_caused_is_raised(monkeypatch):
     stub(monkeypatch, plumbing, replace=Mock())
     with pytest.raises(SpecError):
         plumbing._read(Mock(lemmas=[]))
+
+
+def test_each_lemma_lists_the_lemmas_that_its_proofs_have_used():
+    def result(claim):
+        return Mock(key=Mock(claim=claim), lemmas=("needed'", "dropped", claim))
+
+    results = {x: result(x) for x in ("own", "dropped")}
+    source = Mock(**{"start.proof.last": ["own"], "start.proof.of": object})
+    assert plumbing._list_support(Mock(results=results, needed=["needed"]), source) == {
+        "own": ("needed",)
+    }

@@ -108,3 +108,12 @@ def test_a_cluster_that_changes_its_nodes_is_not_monitored():
         with loaded(changed) as (model,):
             reasons.append(why_not_monitored(model.protocol, "order"))
     assert reasons == [None, "the cluster's own steps may change its nodes"]
+
+
+def test_a_cluster_keeps_the_agreement_that_it_inherits():
+    with loaded(TEXT.replace("FIRST", "None")) as (model,):
+        heir = type("Heir", (model.protocol,), {})
+        assert ("agreement" in vars(heir), [*methods_of(heir, "invariant")]) == (
+            False,
+            ["agreement"],
+        )

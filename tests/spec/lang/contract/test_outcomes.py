@@ -124,6 +124,7 @@ CASES = {
     },
     "rollbacks": {"base": "max_faulty_nodes = 1"},
     "a wider output": variant("pass", "Base, Node[Id, Done, Wider]"),
+    "two outputs with the same fields": {"output": "Done | Wider"},
     "a lost output": variant("pass", "Base, Node[Id, Done, Skip]"),
     "an unknown output": {"output": "Skip"},
     "an unknown count": log("Put", "Done", 'applied_count="done"'),
