@@ -24,7 +24,7 @@ from ballotproof.model_check.induction.obligations import enabledness, ranking
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.ir.show import show
+from ballotproof.model_check.ir.show import show_expr
 from ballotproof.model_check.runs.proving.certify import Certifier
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.runs.proving.prove_json import proof_to_json
@@ -389,7 +389,7 @@ def test_each_ranking_has_its_recorded_premises(tmp_path: Path) -> None:
         )
         lines.append(name)
         for key, premise in conditions.premises.items():
-            formula = show(premise.formula.value)
+            formula = show_expr(premise.formula.value)
             lines.append(f"  {key} {hashlib.sha256(formula.encode()).hexdigest()[:12]}")
     golden.check("\n".join(lines) + "\n", "ranking_premises.txt")
 
