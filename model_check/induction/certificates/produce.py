@@ -1,8 +1,8 @@
 """Produce the certificate of a proof that the prover has completed. Nothing here is trusted.
 
 The ground prover derives a contradiction, in the rules of the checker, from instances of
-quantifiers. A record has those (:mod:`.arguments`). Where a proof by triggers has none,
-Z3 is asked for them, with the lemmas and the style of the prover's result.
+quantifiers. They come from the record or the search (:mod:`.arguments`). With the triggers "tags"
+and "reads", Z3 is asked for them instead of the search, in the style of the prover's result.
 """
 
 from __future__ import annotations
@@ -19,7 +19,6 @@ from ..obligations.names import is_primed, unprimed
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..proof_scope import ProofScope, needs_stuttering_invariance
 from ..records.format import Parts
-from ..solving.portfolio import list_variations, solve_in_parts
 from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import (
@@ -201,18 +200,12 @@ class _RefutationProducer:
                 None,
             )
 
-        if self.style.by_depth:
-            if (whole := query(self.statement.translate)) is not None:
-                each = partial(self.quantifier_instantiator_for, by_tags=False)
-                name = self.statement.lowering.name_in_record(obligation, whole)
-                parts = self.record.get(name, {})
-                return refute_by_subgoals(each, obligation, whole, premises, self.resources, parts)
-        elif self.style.by_positions:
-            if (whole := query(self.statement.translate)) is not None:
-                return self.refute_each_conjunct(whole, premises, obligation.property_name)
-        elif self.style.by_reads and (whole := query(self.statement.translate)) is not None:
-            plain = self.quantifier_instantiator_for(WITHOUT_TRIGGERS, by_tags=False)
+        if self.style.by_reads and (whole := query(self.statement.translate)) is not None:
             parts = self.record.get(self.statement.lowering.name_in_record(obligation, whole), {})
+            if self.style.by_positions:
+                each = self.instantiator_for_search
+                return refute_by_subgoals(each, obligation, whole, premises, self.resources, parts)
+            plain = self.quantifier_instantiator_for(WITHOUT_TRIGGERS, by_tags=False)
             if result and (steps := refute_from_record(plain, obligation, whole, premises, parts)):
                 return steps
             if obligation.part is ObligationKind.DEFINED:
@@ -234,33 +227,6 @@ class _RefutationProducer:
                 return None
             found[goal] = steps
         return join_refutations(self.terms, premises[GOAL], found)
-
-    def refute_each_conjunct(self, whole: Query, premises: Premises, own: str) -> list[Step] | None:
-        """Follow :func:`~..solving.portfolio.solve_in_parts`, with its unsat cores."""
-
-        def encoder_for(style: EncodingOptions) -> QueryEncoder:
-            return self.quantifier_instantiator_for(style, by_tags=False).translate.lowering
-
-        def refute_part(part: Query, given: Premises) -> list[Step] | None:
-            used = solve_in_parts(encoder_for, [part], own, self.resources, 0).used
-            lean = replace(part, hypotheses={x: part.hypotheses[x] for x in used})
-            for style, limit, seed in list_variations(self.resources):
-                instantiator = self.quantifier_instantiator_for(style, by_tags=False)
-                for query in (lean, part) if len(used) < len(part.hypotheses) else (part,):
-                    instances = instantiator.find_refuting_instantiations(
-                        query, style, resources=2 * limit, seed=seed, models=False
-                    )
-                    if instances is not None and (steps := refute(self.terms, given, instances)):
-                        return steps
-            return None
-
-        found = {}
-        for part in whole.split_goal(1):
-            goal = self.statement.translate(part.goal)
-            if (steps := refute_part(part, {**premises, GOAL: -goal})) is None:
-                return None
-            found[goal] = steps
-        return join_refutations(self.terms, premises[GOAL], found, premises)
 
     def refute_query(
         self,
@@ -312,6 +278,11 @@ class _RefutationProducer:
                 if style != own:
                     yield style, limit, 0, False
             yield own, limit, 0, True
+
+    def instantiator_for_search(self, style: EncodingOptions) -> QuantifierInstantiator:
+        """The search also serves ``triggers="positions"``, in the encoding of those."""
+        own = replace(style, by_depth=self.style.by_depth)
+        return self.quantifier_instantiator_for(own, by_tags=False)
 
     def quantifier_instantiator_for(
         self, style: EncodingOptions, *, by_tags: bool

@@ -16,7 +16,7 @@ from ...backends.fol.solver import SolverAnswer, SolverResult, solve_with_z3
 from .queries import Query, QueryEncoder
 from .strategies import BY_POSITIONS
 
-__all__ = ["BARE", "Variation", "list_variations", "solve_from", "solve_in_parts"]
+__all__ = ["BARE", "Variation", "solve_from", "solve_in_parts"]
 
 BARE = replace(BY_POSITIONS, laws=False)
 OWN_RESOURCES, LEAST_RESOURCES = 100_000, 400_000
@@ -30,7 +30,7 @@ class Variation(NamedTuple):
     seed: int = 0
 
 
-def list_variations(most: int) -> Iterator[Variation]:
+def _list_variations(most: int) -> Iterator[Variation]:
     """Yield the variations for one conjunct, with rising limits."""
     limit, seed = LEAST_RESOURCES, 0
     while True:
@@ -65,7 +65,7 @@ def solve_in_parts(
     for part in (x for query in queries for x in query.split_goal(1)):
         alone = replace(part, hypotheses={k: x for k, x in part.hypotheses.items() if k == own})
         attempts = [(alone, Variation(BARE, min(most, OWN_RESOURCES)))]
-        attempts += [(part, x._replace(seed=x.seed + seed)) for x in list_variations(most)]
+        attempts += [(part, x._replace(seed=x.seed + seed)) for x in _list_variations(most)]
         reply = SolverResult(SolverAnswer.UNKNOWN)
         for attempt in attempts:
             reply = solve_from(encoders, *attempt)
