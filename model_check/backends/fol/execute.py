@@ -18,7 +18,7 @@ from ...ir import walk
 from ...ir.any_order import has_any_order
 from ...ir.blame import blame_for_loop
 from ...ir.loop_invariants import split_invariants
-from ...ir.sorts import BOOL, BagSort, OptionSort, SeqSort, SetSort, Sort
+from ...ir.sorts import BOOL, BagSort, EnumSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
 from .bisection import guess_search_invariants
 from .dependent_loops import rewrite_dependent_loop, rewrite_sorted_loop
@@ -60,6 +60,7 @@ __all__ = ["SymbolicActionResult", "execute_symbolically"]
 BEFOREHAND = "compute the new value by a comprehension or `max`, and assign it once"
 MOST_REWRITES = 200
 """A loop is refused after this many forms of it and of its parts have been tried."""
+MOST_TIMERS_IN_A_CASE = 4
 
 
 class _NoFormError(Unsupported):
@@ -224,6 +225,11 @@ class _SymbolicExecutor:
             cases = [(fixed, drawn, shown[:1])]
             if self.ev.signature.style.by_positions and isinstance(drawn, UnionValue):
                 cases = [(t.conjunction((fixed, c)), x, [x.sort.name]) for c, x in drawn.cases]
+            elif isinstance(drawn, Term) and (timers := self._list_many_timers(s)):
+                cases = [
+                    (t.conjunction((fixed, t.equal(drawn, x))), x, [*shown[:1], label])
+                    for label, x in timers.items()
+                ]
             for guard, value, label in cases:
                 yield replace(
                     run,
@@ -233,6 +239,18 @@ class _SymbolicExecutor:
                     labels=(*run.labels, *label),
                     constants=(*run.constants, *values.values()),
                 )
+
+    def _list_many_timers(self, s: n.Choose) -> dict[str, Term]:
+        """Return every value of a drawn timer, by name, if each is to be a case of its own.
+
+        Each timer has its own handler, as each class of messages has. The formula of a few handlers
+        together is still small, and saves queries.
+        """
+        is_timer = self.ev.is_node_code and self.action == "timeout"
+        if not (is_timer and self.ev.signature.style.by_depth and isinstance(s.sort, EnumSort)):
+            return {}
+        names = s.sort.members if len(s.sort.members) > MOST_TIMERS_IN_A_CASE else ()
+        return {x: self.ev.signature.enum_member(s.sort, i) for i, x in enumerate(names)}
 
     # --------------------------------------------------------------------------- statements
     def execute_statement(self, s: n.Stmt, run: _ExecutionState, path: Term) -> _ExecutionState:
@@ -293,6 +311,10 @@ class _SymbolicExecutor:
     def execute_branch(self, s: n.Branch, run: _ExecutionState, path: Term) -> _ExecutionState:
         test = self.ev.evaluate_formula(s.test, run.env)
         run = replace(run, tests=(*run.tests, test), branches=(*run.branches, (path, test, s.test)))
+        if test in (t.TRUE, t.FALSE) and self._may_skip_dead_code:
+            for x in s.then if test is t.TRUE else s.orelse:
+                run = self.execute_statement(x, run, path)
+            return run
         before, guards = run.env, len(run.guard)
         ends: list[SymbolicEnvironment] = []
         for block, when in ((s.then, test), (s.orelse, t.negate(test))):
@@ -307,6 +329,13 @@ class _SymbolicExecutor:
         names = self.merge_locals(test, then, orelse)
         fields = {f: ite_value(test, then.fields[f], orelse.fields[f]) for f in before.fields}
         return replace(run, env=replace(before, names=names, fields=fields))
+
+    @property
+    def _may_skip_dead_code(self) -> bool:
+        """The case of one message decides most tests on its class, and so skips the handlers of all
+        other messages. In a loop, the rule for that loop looks at both blocks."""
+        is_in_loop = self.depth or self.open_loops
+        return self.ev.is_node_code and self.ev.signature.style.by_depth and not is_in_loop
 
     def merge_locals(
         self, test: Term, then: SymbolicEnvironment, orelse: SymbolicEnvironment

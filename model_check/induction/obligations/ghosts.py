@@ -18,6 +18,7 @@ from ....spec.lang.linearization import follows_linearization_points
 from ....spec.lang.proof import Proof
 from ...ir import nodes as n
 from ...ir import walk
+from ...ir.sorts import Sort, UnionSort
 
 __all__ = [
     "check_only_ghost_state_added",
@@ -128,12 +129,19 @@ def _check_action_same_modulo_ghosts(
             raise Diagnostic.GHOST_READ.error(e.span, name=e.name, action=new.name)
     # Parameters keep their names, which no local may take.
     own = {p.name: p.name for p in old.parameters}
-    heads = [[(p.name, p.sort, p.drawn) for p in a.parameters] for a in (old, new)]
+    heads = [[(p.name, _in_one_order(p.sort), p.drawn) for p in a.parameters] for a in (old, new)]
     original = erase_ghosts(old.body, ghosts, needed)
     if heads[0] != heads[1] or (
         body != original and _alpha_normalise(body, own) != _alpha_normalise(original, own)
     ):
         raise Diagnostic.GHOST_CHANGES_ACTION.error(new.span, action=new.name, protocol=of.name)
+
+
+def _in_one_order(sort: Sort) -> Sort:
+    """The bases of a proof may name the messages in another order than those of its nodes."""
+    if isinstance(sort, UnionSort):
+        return UnionSort(tuple(sorted(sort.records, key=lambda x: x.name)))
+    return sort
 
 
 def _unused_fallible_expressions(body: Block) -> tuple[n.Expr, ...]:
@@ -256,11 +264,9 @@ def _alpha_normalise(body: Block, names: Mapping[str, str] | None = None) -> Blo
                 return e
 
     def rename_in_statement(s: n.Stmt) -> n.Stmt:
-        return (
-            replace(s, name=canonical_name(s.name))
-            if isinstance(s, n.Let | n.Choose | n.Loop)
-            else s
-        )
+        if isinstance(s, n.Choose):
+            return replace(s, name=canonical_name(s.name), sort=_in_one_order(s.sort))
+        return replace(s, name=canonical_name(s.name)) if isinstance(s, n.Let | n.Loop) else s
 
     return walk.rewrite_statements(
         rename_in_statement, (walk.map_statement_expressions(rename_in_expression, s) for s in body)
