@@ -91,30 +91,39 @@ class MembersHistory(RaftLemmas, MembersCluster):
 
     @action
     def receive(self, node: Id, sender: Id, message: Message) -> None:
-        view, led, commit = self.view(node), self.leads(node), self.nodes[node].commit_index
+        view, led, commit = self.view(node), self.leads(node), self.known_commit(node)
         super().receive(node, sender, message)
         if self.leads(node):
             self.observe_leader(node, view, led, commit)
         else:
-            self.epoch[node] = self.find_epoch(node)
+            self.observe_follower(node)
 
     @action
     def timeout(self, node: Id, timer: str) -> None:
-        view, led, commit = self.view(node), self.leads(node), self.nodes[node].commit_index
+        view, led, commit = self.view(node), self.leads(node), self.known_commit(node)
         super().timeout(node, timer)
         if self.leads(node):
             self.observe_leader(node, view, led, commit)
 
     @action
     def request(self, node: Id, request: Submit | AddServer | RemoveServer) -> None:
-        view, led, commit = self.view(node), self.leads(node), self.nodes[node].commit_index
+        view, led, commit = self.view(node), self.leads(node), self.known_commit(node)
         super().request(node, request)
         self.observe(node)
         if self.leads(node):
             self.observe_leader(node, view, led, commit)
 
+    def observe_follower(self, s: Id) -> None:
+        self.epoch[s] = self.find_epoch(s)
+
     def observe_leader(self, s: Id, before: View, has_led: bool, commit: int) -> None:
         """Record a leader's step. The arguments describe the server before that step."""
+        self.observe_new_entry(s, before, commit)
+        if not has_led:
+            self.observe_election(s)
+        self.observe_decisions(s, commit)
+
+    def observe_new_entry(self, s: Id, before: View, commit: int) -> None:
         term, log = self.term(s), self.nodes[s].log
         added = log[before.length] if before.length < len(log) else None
         if isinstance(added, Configuration):
@@ -128,12 +137,15 @@ class MembersHistory(RaftLemmas, MembersCluster):
             for w, _ in self.elections:
                 if self.precedes(w, term, before.length):
                     self.blocks.add((term, before.length, w))
-        if not has_led:
-            self.elections.add((self.view(s), s))
-            for t, i in self.newly_blocked(s):
-                self.blocks.add((t, i, self.view(s)))
-        for k in range(commit, self.nodes[s].commit_index):
-            if self.has(s, k, term):
+
+    def observe_election(self, s: Id) -> None:
+        self.elections.add((self.view(s), s))
+        for t, i in self.newly_blocked(s):
+            self.blocks.add((t, i, self.view(s)))
+
+    def observe_decisions(self, s: Id, commit: int) -> None:
+        for k in range(commit, self.known_commit(s)):
+            if self.has(s, k, self.term(s)):
                 self.decisions.add((self.view(s), k))
 
     def newly_blocked(self, s: Id) -> frozenset[tuple[int, int]]:
@@ -484,9 +496,9 @@ class MembersHistory(RaftLemmas, MembersCluster):
         entry (`last_decided_recorded`).
         """
         return all(
-            (self.term(s), self.nodes[s].commit_index - 1) in self.decided
+            (self.term(s), self.known_commit(s) - 1) in self.decided
             for s in Id
-            if self.leads(s) and self.nodes[s].term_at(self.nodes[s].commit_index) == self.term(s)
+            if self.leads(s) and self.nodes[s].term_at(self.known_commit(s)) == self.term(s)
         )
 
     @invariant
@@ -533,7 +545,7 @@ class MembersHistory(RaftLemmas, MembersCluster):
         `views_in_logs`).
         """
         return all(
-            g.basis <= self.nodes[s].commit_index
+            g.basis <= self.known_commit(s)
             for g in self.changes
             for s in Id
             if self.leads(s) and self.term(s) == g.epoch.term

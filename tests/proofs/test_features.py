@@ -15,8 +15,9 @@ from ballotproof.spec.nodes import features
 
 from ..docs.command import run_here
 
-NAMES = [x for x in features.__all__ if x != "ProductionRaft"]
-PROVED = [getattr(features, x).__module__.removeprefix("ballotproof.spec.") for x in NAMES]
+PROVED = [
+    getattr(features, x).__module__.removeprefix("ballotproof.spec.") for x in features.__all__
+]
 
 
 @pytest.mark.parametrize("target", PROVED)
@@ -30,9 +31,8 @@ def test_a_feature_names_its_proof_which_has_a_record_and_is_not_surveyed(target
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("target", [x for x in PROVED if not x.endswith("joint_consensus")])
+@pytest.mark.parametrize("target", [x for x in PROVED if not x.endswith("production")])
 def test_a_feature_is_certified(target, tmp_path):
-    """Joint consensus is left out: its record has half as many subgoals again as the next."""
     code, said = run_here(["prove", target, "--all", "--certify=out", "--jobs=1"], tmp_path)
     assert (code, "certified: " in said) == (0, True), said
 

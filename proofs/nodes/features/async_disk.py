@@ -40,7 +40,7 @@ class AsyncDiskLemmas(RaftProof, AsyncDiskCluster):
     def disk_is_prefix(self) -> bool:
         """A disk has the first entries of its log."""
         return all(len(self.nodes[s].disk) <= len(self.nodes[s].log) for s in Id) and all(
-            self.nodes[s].disk[i] == self.entry(s, i)
+            self.nodes[s].disk[i] == self.nodes[s].log[i]
             for s in Id
             for i in range(min(len(self.nodes[s].disk), len(self.nodes[s].log)))
         )

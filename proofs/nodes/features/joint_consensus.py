@@ -45,8 +45,8 @@ class JointLemmas(OwnCommits, MembersLemmas, JointCluster):
         self.parents = {}
         self.joints = Set()
 
-    def observe_leader(self, s: Id, before: View, has_led: bool, commit: int) -> None:
-        super().observe_leader(s, before, has_led, commit)
+    def observe_new_entry(self, s: Id, before: View, commit: int) -> None:
+        super().observe_new_entry(s, before, commit)
         log, epoch = self.nodes[s].log, Epoch(self.term(s), before.length + 1)
         added = log[before.length] if before.length < len(log) else None
         if isinstance(added, Configuration):
@@ -145,9 +145,9 @@ class JointLemmas(OwnCommits, MembersLemmas, JointCluster):
     def epochs_settled(self) -> bool:
         """A leader's epoch is committed once its commit index has passed it."""
         return all(
-            self.is_settled(self.epoch[s], self.term(s), self.nodes[s].commit_index)
+            self.is_settled(self.epoch[s], self.term(s), self.known_commit(s))
             for s in Id
-            if self.leads(s) and self.epoch[s].index <= self.nodes[s].commit_index
+            if self.leads(s) and self.epoch[s].index <= self.known_commit(s)
         )
 
     @lemma
@@ -165,7 +165,7 @@ class JointLemmas(OwnCommits, MembersLemmas, JointCluster):
         return all(
             self.is_led(u, self.epoch[s])
             for s in Id
-            if self.leads(s) and self.epoch[s].index <= self.nodes[s].commit_index
+            if self.leads(s) and self.epoch[s].index <= self.known_commit(s)
             for u, _ in self.elected
             if self.term(s) < u
         )

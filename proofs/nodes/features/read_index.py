@@ -56,10 +56,13 @@ class FreshReads(OwnCommits, ReadIndexCluster):
 
     def observe(self, s: Id) -> None:
         super().observe(s)
+        self.observe_chosen(s)
+
+    def observe_chosen(self, s: Id) -> None:
         known = len(self.chosen)
         if self.leads(s) and known < self.known_commit(s):
             self.chosen = tuple(
-                self.chosen[j] if j < known else self.entry(s, j)
+                self.chosen[j] if j < known else self.recorded(self.entry(s, j))
                 for j in range(self.known_commit(s))
             )
 
@@ -115,7 +118,7 @@ class FreshReads(OwnCommits, ReadIndexCluster):
     def chosen_agrees(self) -> bool:
         """Up to its commit index, a server has the chosen entries."""
         return all(
-            self.entry(s, j) == self.chosen[j]
+            self.recorded(self.entry(s, j)) == self.chosen[j]
             for s in Id
             for j in range(min(self.known_commit(s), len(self.nodes[s].log), len(self.chosen)))
         )
@@ -280,7 +283,7 @@ class ReadIndexLemmas(LinearizationPoints, FreshReads):
         call, position = self.call_count, len(self.nodes[node].log)
         super().request(node, request)
         if isinstance(request, Submit) and position < len(self.nodes[node].log):
-            self.placed[call] = (position, Entry(self.term(node), request.command))
+            self.placed[call] = (position, self.recorded(Entry(self.term(node), request.command)))
         if isinstance(request, Read):
             self.observe_read(node, call)
 
@@ -414,7 +417,7 @@ class ReadIndexLemmas(LinearizationPoints, FreshReads):
             call is not None
             and call in self.placed
             and self.has(s, j, self.term(s))
-            and self.placed[call] == (j, self.entry(s, j))
+            and self.placed[call] == (j, self.recorded(self.entry(s, j)))
         )
 
     # ----------------------------------------------------------------------------------- results

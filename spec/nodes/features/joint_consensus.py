@@ -67,9 +67,10 @@ class JointConsensus(Feature, RaftMembers):
 
     def placeholder_at(self, index: int) -> Entry:
         """With snapshots: a snapshot of a joint configuration has both sets."""
-        if old := self.old_voters_at(index):
-            return Joint(self.term_at(index), None, self.voters_at(index), old)
-        return Configuration(self.term_at(index), None, self.voters_at(index))
+        term, voters = self.term_at(index), self.voters_at(index)
+        if self.is_joint_at(index):
+            return Joint(term, None, voters, self.old_voters_at(index))
+        return Configuration(term, None, voters)
 
     # ------------------------------------------------------------------------------------ entering
     def on_request(self, request: AnyRequest | AddServer | RemoveServer | Reconfigure) -> None:

@@ -67,3 +67,5 @@ MODELS = [
         expect=Holds(),
     ),
 ]
+
+COMPANIONS = {ProductionCluster: {"proof": "ballotproof.proofs.nodes.features.production"}}
