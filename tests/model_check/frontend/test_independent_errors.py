@@ -34,3 +34,13 @@ def test_the_errors_of_one_run(step: str, codes: set[str]) -> None:
     with loaded(ROWS._replace(step=step).text) as (model,), pytest.raises(SpecError) as raised:
         read(model.protocol, model)
     assert {x.code for x in raised.value.each} == codes
+
+
+def test_a_refinement_gets_no_error_that_follows_from_an_earlier_one() -> None:
+    top = "class A(Protocol):\n    k: int\n    def init(self) -> None: self.k = 0\n"
+    top += "    @action\n    def keep(self) -> None: self.k = self.k"
+    methods = "@refines(A)\ndef abstract(self) -> A:\n    return A(k=self.odd)"
+    text = Idiom(top=top, fields="odd: complex", methods=methods).text
+    with loaded(text) as (model,), pytest.raises(SpecError) as raised:
+        read(model.protocol, model)
+    assert [x.code for x in raised.value.each] == ["BP105"]

@@ -25,3 +25,9 @@ def test_a_name_is_kept_only_as_a_premise(is_premise):
     prepared = names.unfold_hypothesis_and_add_triggers(lemma)
     assert (name.function in t.function_symbols_in(prepared)) == is_premise
     assert bool(prepared.patterns) == is_premise
+
+
+def test_only_an_existential_over_a_universal_gets_a_name():
+    voted = t.exists((NODE,), t.TRUE, holds("voted", NODE, VALUE))
+    names = NamedFormulas({}, str)
+    assert [names.name_formula(x) is x for x in (voted, CHOSEN)] == [True, False]

@@ -46,3 +46,10 @@ def test_the_axioms_of_an_order_get_no_patterns():
 def test_zero_is_tagged_if_only_reads_trigger(integers):
     facts = add_triggers(sent(call("key")), integers)
     assert (mention_tag(t.int_literal(0)) in facts) == (integers == "read")
+
+
+@pytest.mark.parametrize("integers", ["read", "all"])
+def test_the_keys_of_a_witness_are_tagged_only_if_all_integers_trigger(integers):
+    triggers = ReadTriggers(Signature(EncodingOptions(tags=False, integers=integers)), ())
+    (_, claim), *_ = triggers([("claim", t.exists((I, J), t.TRUE, sent(I)))])
+    assert (mention_tag(call("log", I)) in t.subterms(claim)) == (integers == "all")

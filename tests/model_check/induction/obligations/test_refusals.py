@@ -159,3 +159,13 @@ def test_no_other_loop_is_taken_for_one_that_sets_each_entry(loop):
 def test_a_name_without_a_value_is_not_left_free_in_a_formula():
     with pytest.raises(Unsupported, match="`x` is not assigned on every path"):
         ActionFormulaBuilder().substitute_variables(n.Var("x", BOOL), {})
+
+
+def test_a_helpful_action_may_not_assign_its_parameter(tmp_path):
+    """The front end refuses that today, so the test changes the IR."""
+    conditions = generate_obligations(load_proof(tmp_path, {}).proof)
+    start, ping, *others = conditions.spec.actions
+    again = n.Let("x", n.Var("x", ping.parameters[0].sort))
+    actions = (start, replace(ping, body=(again, *ping.body)), *others)
+    with pytest.raises(Unsupported, match="ping assigns its parameter x"):
+        add_ranking_obligations(replace(conditions, spec=replace(conditions.spec, actions=actions)))
