@@ -45,16 +45,20 @@ def list_formulas(spec, style, name):
 def hash_formulas(formulas):
     numbers, lines, fresh = {}, [], {}
     for term in (x for formula in formulas for x in (*postorder(formula, numbers), None)):
-        parts = term and [numbers[x] for x in (*term.binders, *term.args)]
+        parts = term and [numbers[x] for x in list_parts(term)]
         name = term and (term.function.name if term.function else term.name)
         lines.append(term and f"{term.op} {name} {term.value} {term.sort} {parts}")
     text = FRESH.sub(lambda x: str(fresh.setdefault(x[0], len(fresh))), repr(lines))
     return hashlib.sha256(TEMPORARY_FILE.sub("FILE", text).encode()).hexdigest()[:12]
 
 
+def list_parts(term):
+    return *term.binders, *term.args, *(x for pattern in term.patterns for x in pattern)
+
+
 def postorder(term, numbers):
     if term not in numbers:
-        for x in (*term.binders, *term.args):
+        for x in list_parts(term):
             yield from postorder(x, numbers)
         numbers[term] = len(numbers)
         yield term
