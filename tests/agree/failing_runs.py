@@ -67,6 +67,16 @@ def fails_in_a_run(model, obligation, after="", states=2_000):
     return False
 
 
+def is_counterexample_to_induction(model, obligation, change):
+    """Whether a step breaks the obligation from a state in which all invariants hold. ``change``
+    makes that state of an initial one."""
+    system = PlainPythonSystem(model)
+    with system.execution.universe:
+        change(state := system.execution.thaw(system.initial()[0]))
+        state = system.execution.freeze(state)
+    return not system.broken_invariants(state) and is_broken_by_a_step(system, obligation, state)
+
+
 def play_figure_8(model, first_term):
     """Return the invariants that Figure 8 of the Raft paper breaks in a variant of `nodes.raft`
     with three servers, if its first leader has this term."""

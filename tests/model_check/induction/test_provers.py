@@ -13,6 +13,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang.errors import InternalError
+from tests.agree.failing_runs import is_counterexample_to_induction
 
 from ...docs.command import run_here
 
@@ -84,6 +85,13 @@ def test_the_search_proves_all_of_a_proof_that_the_strategies_leave_undecided(pr
 def test_the_search_does_not_prove_what_lacks_a_lemma(proof):
     result = prove(replace(proof, candidates=["sources_positive"]), ProverSettings(), cache=False)
     assert "take/positive" in [x.name for x in result.unproved]
+
+    def clear_sources(state):
+        for x in state.source.keys():  # noqa: SIM118  # a Map is not iterable
+            state.source[x] = 0
+
+    model = replace(proof.instances[0], protocol=proof.of)
+    assert is_counterexample_to_induction(model, "take/positive", clear_sources)
     assert not result.conditions.by_search
 
 

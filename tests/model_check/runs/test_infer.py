@@ -45,6 +45,8 @@ from ballotproof.spec.lang import (
 )
 from ballotproof.spec.lang.errors import UsageError
 from benchmarks.proving.inference import TRIALS, safety_bugs, targets
+from tests.agree.failing_runs import is_counterexample_to_induction
+from tests.agree.two_engines import loaded
 
 CASES = Path(__file__).parents[1] / "induction" / "inference" / "cases"
 VARIANTS = Path(__file__).parents[3] / "benchmarks/proving/inference_variants.py"
@@ -217,6 +219,10 @@ def test_what_holds_only_within_the_bounds_is_not_proved(tmp_path: Path) -> None
     run = prove(tmp_path / "parity.py")
     assert run.exit_code == 14, run.output
     assert "step/odd_at_one_hundred_and_one" in run.output
+    with loaded(f"{PARITY}MODELS = [Model(name='m', protocol=Parity)]") as (model,):
+        assert is_counterexample_to_induction(
+            model, "step/odd_at_one_hundred_and_one", lambda x: vars(x).update(count=100, odd=True)
+        )
 
 
 @pytest.mark.parametrize(("error", "code"), [(TimeoutError, 14), (KeyboardInterrupt, 130)])

@@ -11,6 +11,8 @@ from ballotproof.model_check.induction.argument.instantiation import InstanceSea
 from ballotproof.model_check.induction.argument.search import ProofSearch
 from ballotproof.model_check.induction.mutation import inductiveness
 from ballotproof.model_check.runs.proving import prove as driver
+from ballotproof.spec.lang.execute import Execution
+from tests.agree.two_engines import loaded
 
 from ....docs.command import run_here
 from ..argument.drafts import RELAY, define, list_failures, prove, read_answer
@@ -173,6 +175,16 @@ def mutate(lock, rng):
         data["proofs"]["Lemmas/lemmas"]["queries"], ("high", "begun", "goal", "other"), rng
     )
     return json.dumps(data)
+
+
+def test_the_unsafe_twin_fails_after_80_steps():
+    with loaded(UNSAFE.replace("Site: 2", "Site: 1")) as (model,):
+        execution = Execution(model)
+        (state,) = execution.initial()
+        for action in ("begin", *["copy"] * 79):
+            assert execution.holds("goal", state)
+            state = next(x.state for x in execution.steps_of(action, state) if x.state != state)
+        assert not execution.holds("goal", state)
 
 
 @pytest.mark.critical
