@@ -1,4 +1,10 @@
-"""Load balancing: where to split a range, and which range or leadership to move."""
+"""Load balancing: where to split a range, and which range or leadership to move.
+
+A range moves to the least loaded group if its own group has 1.5 times that load, and the move
+narrows the gap. Leaderships move between servers by the same rule. A range whose load reaches
+``split_requests`` is split at the key that best halves its load. Two ranges that were split in this
+way are merged once their load stays below a quarter of that number.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 A replica stores an entry's receipt before it answers any call in it. After a restart, replaying the
 entry must give the same receipt. That detects a changed helper, library or setting by its outcome.
+
+Of a large attribute, a receipt covers only a sample: its length, both its ends, and the items that
+the command's arguments name.
 """
 
 from __future__ import annotations

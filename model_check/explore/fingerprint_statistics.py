@@ -1,4 +1,9 @@
-"""The probability that a search which stores only fingerprints of states has omitted a state."""
+"""The probability that a search which stores only fingerprints of states has omitted a state.
+
+For n states and b bits, it is at most n(n + 1) / 2**(b + 1). That holds because each search draws
+its hash function from a strongly universal family (:mod:`..native.lower.fingerprints`), with
+coefficients from SHAKE128, whose output is assumed to be random.
+"""
 
 from __future__ import annotations
 

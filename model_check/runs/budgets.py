@@ -1,6 +1,10 @@
 """Budgets of work for the search of a model that may be too large to finish.
 
 A budget counts work and not time, so that a search ends at the same point on every machine.
+
+A model that expects ``NoViolationFound()`` gets about ten CPU seconds of a reduced search. Any
+other search gets 500,000 states of node code, or 2,000,000 of a specification. The model also gets
+the usual sampled runs of node code; without those, 200 random walks, or 2,000 for a specification.
 """
 
 from __future__ import annotations

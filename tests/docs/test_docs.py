@@ -61,8 +61,8 @@ def name_of(page: Path) -> str:
 
 
 PAGES = [pytest.param(page, id=name_of(page)) for page in pages()]
-AS_NEW_WRITES = {"how_to/case_study", "how_to/check", "how_to/variant", "reference/bases"}
-"""Their files expect no verdict. Each is a worked example, or test_feature_bases.py checks it."""
+AS_NEW_WRITES = {"how_to/case_study", "how_to/check", "how_to/variant"}
+"""Their files expect no verdict. Each is a worked example."""
 WITH_PYTHON = [
     pytest.param(page, id=name_of(page))
     for page in pages()

@@ -3,6 +3,9 @@
 The file that defines such a message lists it in ``RETRANSMITTED``, with the fields in which one
 copy may differ from another. The host drops a copy while an earlier one is in flight. That is a
 loss, which the checked network allows, and the node's timer makes up for it.
+
+The host also drops a listed message while 4 MiB are in flight to the peer, or while the peer is
+down.
 """
 
 from __future__ import annotations

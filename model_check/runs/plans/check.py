@@ -3,6 +3,10 @@
 The stages with a small budget come before the written models, whose search may never end. If one
 of them fails, the written models still get a few seconds, since their counterexamples are shortest.
 The written models also get a short turn in the midst of the sampling, in case they fail at once.
+
+After an early stage has failed, each written model gets three CPU seconds. With ``--time``, each
+early stage takes at most half of the remaining time before the models, and continues after them. A
+limit below ten seconds goes to the models first.
 """
 
 from __future__ import annotations

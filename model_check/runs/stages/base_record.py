@@ -1,4 +1,8 @@
-"""The stage that proves a variant with its base's lemmas, starting from the base's record."""
+"""The stage that proves a variant with its base's lemmas, starting from the base's record.
+
+It gives up at the first obligation that a brief search leaves open. For a variant that counts votes
+where its base asks for a quorum, it comes later in the plan.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""The stages that apply the theorem of replicated logs to node code."""
+"""The stages that apply the theorem of replicated logs to node code.
+
+A variant of a base that has an inferred proof starts from those lemmas. That first attempt samples
+only a quarter of the usual runs; if it fails, it is repeated with all of them.
+
+If the base has only a written proof, or if the variant has invariants of its own, the written
+lemmas are tried first. If they fail, all are discarded, and a proof of the log is inferred. The
+order is the reverse if the variant adds a message that can change a log or cause an output, because
+the base's lemmas say nothing about such a message.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 The proof of a base covers all quorums that intersect, so it cannot relate them to a count. A
 variant that elects with any such quorum, but commits with a majority, is indeed unsafe for some of
 them. This stage proves it for the quorums that its models have: the majorities.
+
+It does not run if a model has other quorums, or if the lemmas about quorums hold without that
+assumption.
 """
 
 from __future__ import annotations

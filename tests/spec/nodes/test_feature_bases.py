@@ -16,7 +16,7 @@ from .test_bases import assert_conforms, first_answer
 GUIDE = DOCS / "how_to" / "variant.md"
 BASES = ["multi_paxos", "raft_members", "raft_snapshots", "raft_members_snapshots"]
 THESIS, PRE_VOTE = (saved_files(GUIDE)[name] for name in ("thesis.py", "pre_vote.py"))
-(JOINT,) = texts(DOCS / "reference" / "bases.md", "python")
+JOINT = (Path(__file__).parents[2] / "data" / "feature_bases" / "joint.py").read_text("utf-8")
 ADDED = re.sub(r"(?m)^\+", "", texts(GUIDE, "diff")[0])
 WITH_PRE_VOTE = PRE_VOTE + ADDED
 
