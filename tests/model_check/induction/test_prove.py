@@ -38,8 +38,8 @@ from ballotproof.spec.lang import (
     majority,
     require,
 )
-from ballotproof.spec.raft.election import Election
-from tests.agree.failing_runs import fails_in_a_run
+from ballotproof.spec.raft.election import MODELS, Election, Role, Server
+from tests.agree.failing_runs import fails_in_a_run, is_counterexample_to_induction
 
 from .small import Careless, Lock
 
@@ -108,6 +108,16 @@ def test_what_is_not_inductive_is_open() -> None:
     made = prove(Proof(name="x", protocol=Election, of=Election), QUICK, cache=False)
     assert {"become_leader/one_leader_at_a_time"} <= {r.name for r in made.unproved}
     assert made.code is ExitCode.INCONCLUSIVE
+
+    def add_a_rival(state: Election) -> None:
+        leader, rival, _ = Server
+        state.role[leader], state.role[rival] = Role.LEADER, Role.CANDIDATE
+        state.votes[rival] = frozenset(Server)
+        for s in Server:
+            state.voted_for[s] = rival
+
+    broken = "become_leader/one_leader_at_a_time"
+    assert is_counterexample_to_induction(MODELS[0], broken, add_a_rival)
 
 
 class Node(Sort):

@@ -553,6 +553,12 @@ def test_false_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(LemmaSearch, "find_counterexample", lambda _: None)
     assert ballotproof.prove(Key).exit_code == 14
 
+    def sell_without_the_key(state: Key) -> None:
+        state.sold.add(next(x for x in Office if not state.has_key[x]))
+
+    model = ballotproof.Model(name="two", protocol=Key, sizes={Office: 2})
+    assert is_counterexample_to_induction(model, "sell/sold_once", sell_without_the_key)
+
 
 def prove_bug(target: str, *, with_models: bool) -> int:
     found = [f.model for f in find_models(target)]

@@ -208,6 +208,8 @@ def test_a_false_refinement_is_not_proved(protocol: type[Buffered], unproved: st
     ],
 )
 def test_a_wrong_hint_leaves_the_step_open(hint: dict[str, Any]) -> None:
+    """The refinement is true, and is proved without that hint."""
+    assert not proved(Buffered).unproved
     assert [r.name for r in proved(Buffered, **hint).unproved] == ["flush/counters_step"]
 
 
