@@ -1,7 +1,52 @@
 """The record of a proof as plain data, and the JSON text of a lock file.
 
-"Records" in ``docs/reference/proving.md`` defines the format. A record is only advice to the
-prover, so reading checks its shape and its size, and nothing else.
+A record is only advice to the prover, so reading checks its shape and its size, and nothing else.
+
+**The format** A lock file is JSON, with a line for each *query*, an obligation for one handler. Up
+to four timers share a query:
+
+    {"format":"ballotproof record","version":1,"proofs":{
+    "Lemmas/lemmas":{
+    "queries":{
+    "copy/high":{"g1":{"lemmas":["high"],"steps":["witness goal:AN0","instance high:AN0 #0.0"]}}
+    }
+    }
+    }}
+
+``proofs`` has a record for each class and name of a proof. Each of its ``queries``, or
+``by_triggers`` for ``triggers="reads"``, has up to 2,000 parts, by the addresses of their subgoals.
+A query without parts is an implication that was tried in vain. These are addresses::
+
+    ""              the whole goal
+    g2, g0+g1       its third conjunct; its first two together
+    g2/h1, g2/p0    a case of the lemma's `cases` or `witness`; a path through the handler
+
+A part has the ``lemmas`` that it assumes, with ``'`` for after the step, and up to 20,000
+``steps``. Without ``steps``, the solver looks for the instances. With ``opaque``, which is
+``"quorums"`` or ``"all"``, shared helpers are not unfolded. A step is a line of words, and steps
+are numbered from 0. Step n makes::
+
+    instance Q T ...  the instance of the quantifier Q for those terms
+    witness Q         new constants #n.0, #n.1, ... for Q's variables, and its instance for them
+    F T ...           the term #n; F is a function of the query, such as $log/len, or an operator,
+                      such as + or ite
+    any SORT          the term #n, of which nothing is known
+
+A term is a number, a constant of the query, or the result of an earlier step. A quantifier such as
+``high:AN0`` is named by its place, by ``A`` or ``E``, by the initials of its variables' sorts, and
+by a count of those that are alike. The place is a lemma, ``goal``, ``step``, ``@`` and the digest
+of an axiom, or ``#n`` for the instance of an earlier step. A step that does not fit the query is
+skipped. Where a record does not fit, the usual search runs, with two further seeds if needed.
+
+With ``triggers="reads"``, the record has the instances that the triggers find. If they leave
+something undecided, the prover of written arguments takes the whole proof.
+
+A record's ``branches`` are states for the comparison with Python. Each has an ``action``, its
+``arguments``, the ``sorts``, the ``constants`` and the ``state``. An element is its number, a
+record the list of its fields, and a member of a union ``[class, fields]``.
+
+A lock file has all instances that can be found, as do the shipped records in ``proofs/records``. A
+record in the cache has the instances that were hard to find, and only the lemmas for the rest.
 """
 
 from __future__ import annotations
