@@ -8,9 +8,16 @@ from importlib import import_module
 
 import pytest
 
-from ballotproof.model_check.discovery.discover import find_proofs
-from ballotproof.model_check.induction.proof_reuse import find_existing_proof
+from ballotproof.model_check.discovery.discover import find_models, find_proofs
+from ballotproof.model_check.induction.inference.compile_subclasses import load_source_as_module
+from ballotproof.model_check.induction.inference.restated_lemmas import restate_lemmas
+from ballotproof.model_check.induction.inference.starting_proof import StartingProof
+from ballotproof.model_check.induction.proof_reuse import (
+    combine_proof_with_variant,
+    find_existing_proof,
+)
 from ballotproof.model_check.induction.records.files import read_own_record
+from ballotproof.spec.lang.lemmas import lemmas_of
 from ballotproof.spec.nodes import features
 
 from ..docs.command import run_here
@@ -80,3 +87,37 @@ def test_a_bug_breaks_a_lemma_in_spite_of_the_record(feature, bug, node, obligat
     name = obligation.partition("/")[2]
     assert code in (12, 14), said
     assert re.search(rf"{name} +(false|not inductive)", said), said
+
+
+def write_variant(folder, base, body):
+    text = f"from {features.__name__} import {base}\nclass Mine({base}):\n    {body}\n"
+    (folder / "mine.py").write_text(text, "utf-8")
+    return [x.model for x in find_models(str(folder / "mine.py"))]
+
+
+@pytest.mark.parametrize("name", features.__all__)
+def test_a_variant_can_inherit_the_lemmas_of_its_base(name, tmp_path):
+    mine = write_variant(tmp_path, name, "pass")[0].protocol
+    base = import_module(getattr(features, name).__module__).MODELS[0].protocol
+    lemmas = find_existing_proof(base).protocol
+    assert combine_proof_with_variant(lemmas, base, mine).__bases__ == (lemmas, mine)
+
+
+def test_a_restated_lemma_may_cite_one_that_comes_later():
+    """An override has the place of the lemma that it replaces, before those of its own class."""
+    (found,) = find_proofs("nodes.features.joint_consensus")
+    bases, members = restate_lemmas(found.proof, found.proof.of)
+    lines = [f"class Restated({bases[0].__name__}):", *(y for x in members for y in x.lines), ""]
+    scope = StartingProof(found.proof, bases, overrides=members).scope
+    lemmas = lemmas_of(load_source_as_module("\n".join(lines), scope).Restated)
+    assert "parents_led" in lemmas["elections_have_bases"].cites
+    assert [*lemmas].index("elections_have_bases") < [*lemmas].index("parents_led")
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_a_variant_of_all_features_is_proved_from_their_record(tmp_path):
+    rule = "super().may_serve_read() and self.successor is None"
+    write_variant(tmp_path, "ProductionRaft", f"def may_serve_read(self) -> bool: return {rule}")
+    code, said = run_here(["prove", "mine.py", "--jobs=1"], tmp_path)
+    assert (code, "no further lemma" in " ".join(said.split())) == (0, True), said

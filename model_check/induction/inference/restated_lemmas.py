@@ -56,13 +56,25 @@ def restate_lemmas(known: Proof, mine: type[Any]) -> tuple[tuple[type[Any], ...]
 
 def _list_members(cls: type[Any]) -> Iterator[tuple[str, ast.stmt]]:
     for statement in class_ast(cls)[1].body:
-        match copy := _parse(ast.unparse(statement)):
+        copy = _parse(ast.unparse(statement))
+        _quote_citations(copy)
+        match copy:
             case ast.FunctionDef(name) | ast.AnnAssign(ast.Name(name)):
                 yield name, copy
             case ast.Assign([ast.Name(name)]):
                 yield name, copy
             case _:
                 pass
+
+
+def _quote_citations(member: ast.stmt) -> None:
+    """Cite lemmas by strings. An override takes the place of the lemma that it replaces, and so may
+    come before one that it cites."""
+    calls = member.decorator_list if isinstance(member, ast.FunctionDef) else ()
+    for keyword in (y for x in calls if isinstance(x, ast.Call) for y in x.keywords):
+        if keyword.arg in ("uses", "follows_from") and isinstance(keyword.value, ast.List):
+            cited = keyword.value.elts
+            cited[:] = (ast.Constant(x.id) if isinstance(x, ast.Name) else x for x in cited)
 
 
 def _parse(text: str) -> Any:

@@ -17,15 +17,15 @@ from ...lang import Holds, Model
 from ...lang.cluster import Cluster
 from ..raft import Command, Id
 from ..raft_members_snapshots import MembersSnapshotsCluster, RaftMembersSnapshots
-from .async_apply import AsyncApply
+from .async_apply import AsyncApply, AsyncApplyCluster
 from .async_disk import AsyncDisk, AsyncDiskCluster
-from .check_quorum import CheckQuorum
-from .joint_consensus import JointConsensus
-from .pipelining import Pipelining
-from .pre_vote import PreVote
-from .read_index import ReadIndex
-from .snapshot_chunks import SnapshotChunks
-from .transfer import Transfer
+from .check_quorum import CheckQuorum, CheckQuorumCluster
+from .joint_consensus import JointCluster, JointConsensus
+from .pipelining import Pipelining, PipeliningCluster
+from .pre_vote import PreVote, PreVoteCluster
+from .read_index import ReadIndex, ReadIndexCluster
+from .snapshot_chunks import SnapshotChunks, SnapshotChunksCluster
+from .transfer import Transfer, TransferCluster
 
 __all__ = ["MODELS", "ProductionRaft", "ProductionCluster"]
 
@@ -45,7 +45,19 @@ class ProductionRaft(
     """A server with nine features. It needs no code of its own."""
 
 
-class ProductionCluster(AsyncDiskCluster, MembersSnapshotsCluster, Cluster[ProductionRaft]):
+class ProductionCluster(
+    PreVoteCluster,
+    CheckQuorumCluster,
+    TransferCluster,
+    ReadIndexCluster,
+    AsyncApplyCluster,
+    AsyncDiskCluster,
+    PipeliningCluster,
+    SnapshotChunksCluster,
+    JointCluster,
+    MembersSnapshotsCluster,
+    Cluster[ProductionRaft],
+):
     """Such servers, with the properties of every feature."""
 
 
