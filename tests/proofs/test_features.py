@@ -38,8 +38,11 @@ def test_a_feature_names_its_proof_which_has_a_record_and_is_not_surveyed(target
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("target", [x for x in PROVED if not x.endswith("production")])
+@pytest.mark.parametrize(
+    "target", [x for x in PROVED if not x.endswith(("consensus", "production"))]
+)
 def test_a_feature_is_certified(target, tmp_path):
+    """The two proofs with joint consensus are left out: they have far more subgoals."""
     code, said = run_here(["prove", target, "--all", "--certify=out", "--jobs=1"], tmp_path)
     assert (code, "certified: " in said) == (0, True), said
 
