@@ -36,6 +36,7 @@ from .scripted import (
     BUG,
     EMPTY,
     MODELS,
+    OBLIGATION,
     PROVE,
     PROVED,
     REFUTED,
@@ -51,6 +52,7 @@ from .scripted import (
 pytestmark = pytest.mark.critical
 
 VARIANT = {"start.inherited": Mock(name="the proof of the base"), "given.conditions.goals": ()}
+LEMMAS = "given.conditions.invariants"
 
 
 @pytest.mark.parametrize(
@@ -350,6 +352,7 @@ def test_routine_lemmas_are_generated_only_for_node_code():
     [
         ({}, ["query"], [MAJORITIES], Concluded(PROVED)),
         ({}, ["query"], [], Postponed("a count may need majorities", MAJORITIES)),
+        ({LEMMAS: [OBLIGATION]}, ["query"], [], Concluded(PROVED)),
         ({}, [], [MAJORITIES], NotApplicable("its base has no record")),
         ({"effort.least": True}, ["query"], [], NotApplicable("its base has no record")),
     ],
@@ -357,9 +360,11 @@ def test_routine_lemmas_are_generated_only_for_node_code():
 def test_the_record_of_a_base_is_tried_after_majorities(
     script, queries, earlier, outcome, monkeypatch
 ):
+    """A base whose own lemmas count need not wait for them."""
     stub(monkeypatch, base_record, read_own_record=Mock(queries=queries), counts_votes=True)
-    stub(monkeypatch, base_record, replace=Mock())
+    stub(monkeypatch, base_record, replace=Mock(), has_counts=True)
     variant = VARIANT | {"is_variant_of_log": True, "effort.least": False, PROVE: [PROVED]}
+    variant[LEMMAS] = []
     turn = new_turn(dict.fromkeys(earlier, Passed()))
     assert base_record.run(proof_subject(variant | script), turn) == outcome
 
