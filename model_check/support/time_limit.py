@@ -40,6 +40,9 @@ REPEAT_S = 2.0
 RETRY_S = 0.1
 """The same for the exception of :func:`run_until`."""
 
+POSTPONE_S = 0.005
+"""An interrupt that would corrupt the memory of Z3 is tried again this much later."""
+
 LOOK_S = 0.5
 """Once the time limit has passed, an evaluation that is seen twice at this interval is stopped."""
 
@@ -123,6 +126,9 @@ def interrupt_after(seconds: float) -> Generator[None]:
     interrupts: list[int] = []
 
     def interrupt(signal_number: int, frame: FrameType | None) -> None:
+        if _is_counting_references(frame):
+            signal.setitimer(signal.ITIMER_REAL, POSTPONE_S, REPEAT_S)
+            return
         interrupts.append(signal_number)
         note_interrupted_call(frame)
         raise KeyboardInterrupt
@@ -142,6 +148,15 @@ def interrupt_after(seconds: float) -> Generator[None]:
         if outer_s:
             left_s = max(outer_s - (time.monotonic() - start_s), 0.001)
             signal.setitimer(signal.ITIMER_REAL, left_s, interval_s)
+
+
+def _is_counting_references(frame: FrameType | None) -> bool:
+    """Whether Z3 is making or freeing an object. An exception there leaves a wrong reference count,
+    or a pointer to a freed context, and the process then crashes."""
+    return frame is not None and any(
+        x.f_code.co_name in ("__init__", "__del__") and x.f_globals.get("__package__") == "z3"
+        for x, _ in traceback.walk_stack(frame)
+    )
 
 
 def run_until(seconds: float | None, work: Callable[[], T], error: Callable[[], Exception]) -> T:
