@@ -15,7 +15,7 @@ from ...spec.lang.execute import Execution, parameter_names
 from ...spec.lang.leniency import as_in_host
 from ...spec.lang.model import Model
 from ...spec.lang.mutable_values import call_on_live_state
-from ...spec.lang.node import hosted_by, node_types
+from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import description_of, is_cluster
 from ...spec.lang.protocol import field_names, methods_of
 from ...spec.lang.values import Set, Sort
@@ -105,8 +105,7 @@ class Scenario:
         """The names of the model's invariants that are false now."""
         invariants = methods_of(self._model.protocol, "invariant")
         names = [x for x in safety_names(self._model) if x in invariants]
-        with hosted_by(self.cluster):
-            return [x for x in names if not getattr(self.cluster, x)()]
+        return [x for x in names if not self._bind(getattr(self._model.protocol, x))()]
 
     @property
     def behaviour(self) -> Behaviour:
@@ -122,12 +121,15 @@ class Scenario:
         return {k: Set(x) if k == "sent" else deepcopy(x) for k, x in own.items()}
 
     # -------------------------------------------------------------------------------------- steps
-    def _call(self, method: Callable[..., Any], *arguments: Any) -> bool:
-        call = partial(self._execution.call, method, self.cluster, *arguments)
+    def _bind(self, method: Callable[..., Any], *arguments: Any) -> Callable[[], Any]:
+        """Return a call of a method of the cluster, in which each field has its declared type."""
         if self._shares_objects:  # to store the state between steps would give each field a copy
-            call = partial(call_on_live_state, method, self.cluster, *arguments)
+            return partial(call_on_live_state, method, self.cluster, *arguments)
+        return partial(self._execution.call, method, self.cluster, *arguments)
+
+    def _call(self, method: Callable[..., Any], *arguments: Any) -> bool:
         with as_in_host():  # the nodes are live objects, so their dicts can break a tie
-            return self._execution._run_if_enabled(call)
+            return self._execution._run_if_enabled(self._bind(method, *arguments))
 
     def _try_step(self, action: str, *arguments: Any) -> bool:
         if (method := self._execution.actions.get(action)) is None:

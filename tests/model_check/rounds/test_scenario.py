@@ -1,10 +1,13 @@
 """A scenario takes chosen steps on live nodes, and the search goes on from its last state."""
 
+from dataclasses import replace
+
 import pytest
 
 from ballotproof.model_check.answers.replay import replay
 from ballotproof.model_check.rounds import scenario as scenario_module
 from ballotproof.scenarios import Scenario
+from ballotproof.spec.lang import invariant
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.nodes import lease, raft
 
@@ -42,6 +45,22 @@ def test_figure_8(model, violated):
             run.exchange(leader, s3)
         assert run.violated == violated
         assert "s1 -> s3: RequestVote" in str(run)
+
+
+class Unmatched(raft.RaftCluster):
+    @invariant
+    def nothing_matches(self) -> bool:
+        return all(x == 0 for s in raft.Id for x in self.nodes[s].match_index.values())
+
+
+def test_an_invariant_may_read_a_dict_of_a_node():
+    with Scenario(replace(raft.MODELS[1], protocol=Unmatched)) as run:
+        leader, voter, _ = run.ids
+        elect(run, leader, voter)
+        assert run.violated == []
+        run.request(leader, raft.Submit(next(iter(raft.Command))))
+        run.exchange(leader, voter)
+        assert run.violated == ["nothing_matches"]
 
 
 @pytest.mark.parametrize("is_translated", [True, False])
