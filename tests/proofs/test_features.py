@@ -4,6 +4,7 @@
 """
 
 import re
+from dataclasses import replace
 from importlib import import_module
 
 import pytest
@@ -17,10 +18,14 @@ from ballotproof.model_check.induction.proof_reuse import (
     find_existing_proof,
 )
 from ballotproof.model_check.induction.records.files import read_own_record
+from ballotproof.scenarios import Scenario
 from ballotproof.spec.lang.lemmas import lemmas_of
 from ballotproof.spec.nodes import features
+from ballotproof.spec.nodes.features import production
+from ballotproof.spec.nodes.raft import Command, Id
 
 from ..docs.command import run_here
+from .production_runs import leave_two_behind, lose_unwritten_entry, read_at_old_leader
 
 PROVED = [
     getattr(features, x).__module__.removeprefix("ballotproof.spec.") for x in features.__all__
@@ -124,3 +129,80 @@ def test_a_variant_of_all_features_is_proved_from_their_record(tmp_path):
     write_variant(tmp_path, "ProductionRaft", f"def may_serve_read(self) -> bool: return {rule}")
     code, said = run_here(["prove", "mine.py", "--jobs=1"], tmp_path)
     assert (code, "no further lemma" in " ".join(said.split())) == (0, True), said
+
+
+PRODUCTION_WITH = """
+from ballotproof import lemma
+from ballotproof.proofs.nodes.features.production import ProductionLemmas
+from ballotproof.spec.lang.cluster import Cluster
+from ballotproof.spec.nodes.features.production import ProductionCluster, ProductionRaft
+from ballotproof.spec.nodes.raft import Id
+
+
+class Changed(ProductionRaft):
+    {method}
+
+
+class ChangedCluster(ProductionCluster, Cluster[Changed]): ...
+
+
+class Lemmas(ProductionLemmas, ChangedCluster):
+    @lemma
+    def is_written(self) -> bool:
+        return True
+"""
+PRODUCTION_BUGS = {
+    "request/commits_noted": (
+        "def has_stored(self, server: Id, index: int) -> bool:\n"
+        "        return server == self.me or self.match_index[server] >= index",
+        lose_unwritten_entry, 1, "state_machine_safety",
+    ),
+    "timeout/changes_anchored": (
+        "def may_leave_joint(self) -> bool:\n        return True",
+        leave_two_behind, 3, "state_machine_safety",
+    ),
+    "receive/answers_fresh": (
+        "def is_confirmed(self, servers: frozenset[Id]) -> bool:\n"
+        "        return 2 * len(servers) > len(Id)",
+        read_at_old_leader, 3, "linearizable",
+    ),
+}  # fmt: skip
+"""For each obligation: a method that makes it false, a run, its servers, and what it breaks."""
+
+
+def list_violated(obligation, folder):
+    """Play the run of an obligation. The lemmas replace `linearizable`, so it is played twice."""
+    _, play, servers, claim = PRODUCTION_BUGS[obligation]
+    (found,) = find_proofs(f"{folder / 'mine.py'}::Lemmas")
+    lemmas, violated = found.proof.protocol, set()
+    for cluster, name in ((lemmas, obligation.partition("/")[2]), (lemmas.__bases__[1], claim)):
+        sizes = {Id: servers, Command: 1}
+        model = replace(production.MODELS[0], protocol=cluster, sizes=sizes, properties=[name])
+        with Scenario(model) as run:
+            violated.update(x for _ in play(run) for x in run.violated)
+    return violated
+
+
+def prove_production(method, obligations, folder):
+    """The prover finds no counterexample in a proof of this size, so it gets little effort."""
+    (folder / "mine.py").write_text(PRODUCTION_WITH.format(method=method), "utf-8")
+    cells = (f"--cell={x}" for x in obligations)
+    return run_here(["prove", "mine.py", *cells, "--jobs=1", "--resources=500000"], folder)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("obligation", PRODUCTION_BUGS)
+def test_a_bug_in_the_production_raft_is_not_proved_and_fails_in_a_run(obligation, tmp_path):
+    method, *_, claim = PRODUCTION_BUGS[obligation]
+    code, said = prove_production(method, [obligation], tmp_path)
+    assert (code in (12, 14), "0 of 1 proof obligation proved" in said) == (True, True), said
+    assert list_violated(obligation, tmp_path) == {obligation.partition("/")[2], claim}
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_without_a_bug_that_effort_suffices_and_no_run_fails(tmp_path):
+    said = prove_production("pass", PRODUCTION_BUGS, tmp_path)[1]
+    assert "3 of 3 proof obligations proved" in said, said
+    assert not any(list_violated(x, tmp_path) for x in PRODUCTION_BUGS)
