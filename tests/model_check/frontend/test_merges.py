@@ -70,8 +70,9 @@ def test_a_merge_is_proved_but_not_its_twin(name):
 
 
 def test_a_tie_is_left_to_python_and_not_proved(tmp_path):
+    """The assertion is true, and is proved if the key breaks the tie."""
     tied = MERGES["key"].replace(RANK, "x.ballot")
-    assert not is_proved(tied, ballot="1")
+    assert [is_proved(x, ballot="1") for x in (MERGES["key"], tied)] == [True, False]
     (tmp_path / "tied.py").write_text(write(tied, ballot="1"), encoding="utf-8")
     code, said = run_here(["check", "tied.py", "--threads=1"], tmp_path)
     assert (code, "ran in Python" in " ".join(said.split())) == (0, True), said

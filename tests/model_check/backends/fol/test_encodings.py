@@ -36,4 +36,5 @@ def test_each_input_has_its_recorded_formulas():
     for source, key in re.findall(r"(?m)^(\w[\w ]*): (.*)", recorded):
         action, write = SOURCES[source]
         rows.append(f"{source}: {key}\n  {encode_text(write(key), action)}\n")
+    assert {x.partition(":")[0] for x in rows} == SOURCES.keys()
     check("".join(rows), "formulas.txt")

@@ -31,3 +31,19 @@ def test_only_an_existential_over_a_universal_gets_a_name():
     voted = t.exists((NODE,), t.TRUE, holds("voted", NODE, VALUE))
     names = NamedFormulas({}, str)
     assert [names.name_formula(x) is x for x in (voted, CHOSEN)] == [True, False]
+
+
+def test_only_a_hypothesis_about_any_index_is_triggered_by_lookups():
+    index, signature = t.variable("i", t.INT), ("Node", t.INT)
+    log, looked_up = t.Function("log", signature, "Value"), t.Function("at", signature, t.BOOL)
+    names = NamedFormulas({}, str, {log: looked_up})
+
+    def list_patterns(binders, position):
+        entry = t.apply_function(log, (NODE, position))
+        each = t.forall((QUORUM,), t.TRUE, holds("knows", QUORUM, entry))
+        body = t.conjunction((holds("safe", entry), each))
+        lemma = t.forall(binders, holds("tag.Node", NODE), body)
+        return names.unfold_hypothesis_and_add_triggers(lemma).patterns
+
+    assert list_patterns((NODE, index), index) == ((holds("at", NODE, index),),)
+    assert list_patterns((NODE,), t.int_literal(0)) == ()

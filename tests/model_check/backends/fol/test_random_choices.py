@@ -31,7 +31,7 @@ def list_open(old, new):
 
 def fails_in_python(text, obligation):
     if "9 - i" not in text:
-        size = 1 if "defined" in obligation else 2
+        size = 1 if obligation == "request/defined" else 2
         with loaded(text.replace("{Id: 3}", f"{{Id: {size}}}")) as (model,):
             return fails_in_a_run(model, obligation)
     text = text.replace("random.choice", "(lambda xs: xs[-1])")  # a model has fewer draws
@@ -55,8 +55,9 @@ def test_choices_from_a_sort_a_set_and_a_dict_are_proved(tmp_path):
         (HEARD, "[x - 1 for x in self.heard.values()]", "timeout/outputs_are_positive"),
         (HEARD, "[9 - i for i in range(len(Id))]", "timeout/outputs_are_positive"),
         ("if others and number", "if number", "request/defined"),
+        ("list(self.peers)", "list(self.peers & {self.me})", "timeout/defined"),
     ],
-    ids=["a node", "a value", "beyond the model's draws", "no options"],
+    ids=["a node", "a value", "beyond the model's draws", "no options", "an empty set"],
 )
 def test_every_option_is_a_possible_result(old, new, lost):
     assert fails_in_python(TEXT.replace(old, new), lost)

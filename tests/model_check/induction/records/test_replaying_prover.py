@@ -10,7 +10,9 @@ from ballotproof.model_check.induction.certificates import produce
 from ballotproof.model_check.induction.records.proof_instances import GuidedSearch
 from ballotproof.model_check.induction.records.trigger_records import TriggerRecorder
 from ballotproof.model_check.induction.solving import prover as by_triggers
+from ballotproof.spec.lang.execute import Execution
 
+from ....agree.two_engines import loaded
 from ....docs.command import run_here
 from ..argument.drafts import read_answer
 from .forgery import mutate_queries
@@ -148,6 +150,16 @@ def test_a_query_without_instances_is_left_to_the_triggers(tmp_path, monkeypatch
     assert "of which it has only the lemmas" in prove(tmp_path, "--lock")[1]
     code, said = prove(tmp_path)
     assert (code, "out of date" in said) == (0, False)
+
+
+def test_the_unsafe_twin_fails_after_77_copies():
+    with loaded(UNSAFE.replace("Site: 2", "Site: 1") + "MODELS = [MODEL]") as (model,):
+        execution = Execution(model)
+        (state,) = execution.initial()
+        for action in ("write", *["copy"] * 77):
+            state = next(x.state for x in execution.steps_of(action, state) if x.state != state)
+        assert execution.holds("goal", state)
+        assert not all(execution.holds("goal", x.state) for x in execution.steps_of("show", state))
 
 
 @pytest.mark.critical
