@@ -29,7 +29,7 @@ from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.system import State, System
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.spec.lang import execute, parameter_domains, protocol, source
+from ballotproof.spec.lang import execute, instantiation, parameter_domains, protocol, source
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.model import Model
@@ -99,6 +99,15 @@ def loaded(text: str) -> Iterator[list[Model]]:
             for memory, size in zip(_MEMORIES, known, strict=True):
                 while len(memory) > size:
                     memory.popitem()
+            _forget_substitutions(name)
+
+
+def _forget_substitutions(module: str) -> None:
+    """The monitors of all contracts share one record. The front end reads the annotations of each
+    class in it, which needs the class's module."""
+    for record in instantiation._BY_CALLER.values():
+        own = record.substitutions
+        own[:] = [x for x in own if getattr(x.value, "__module__", None) != module]
 
 
 _MEMORIES = [

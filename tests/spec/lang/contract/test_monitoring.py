@@ -117,3 +117,9 @@ def test_a_cluster_keeps_the_agreement_that_it_inherits():
             False,
             ["agreement"],
         )
+
+
+def test_a_text_that_was_loaded_earlier_does_not_disturb_a_monitor():
+    text = TEXT.replace("FIRST", "None")
+    assert keeps_order(f"from __future__ import annotations{text}")
+    assert keeps_order(text)
