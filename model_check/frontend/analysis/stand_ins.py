@@ -101,9 +101,18 @@ def _is_abstraction(old: Any, new: Any) -> bool:
         return issubclass(new, SubsetOf) and typing.get_origin(old) is tuple
     if not hasattr(new, "__match_args__"):
         return False
-    parts = list(typing.get_type_hints(new).values())
+    parts = list(_field_types(new).values())
     is_wrapper = len(parts) == 1 and isinstance(parts[0], type) and issubclass(parts[0], Sort)
     return not (old in SCALARS and is_wrapper)
+
+
+def _field_types(cls: type) -> dict[str, Any]:
+    """The monitors share one record of substitutions, so a class may be from an earlier version of
+    a file that has since been loaded again. Nothing uses such a class."""
+    try:
+        return typing.get_type_hints(cls)
+    except (NameError, AttributeError):
+        return {}
 
 
 def _result_type(function: Any) -> Any:
@@ -120,7 +129,7 @@ def _result_type(function: Any) -> Any:
 def _member_type(cls: type, name: str) -> Any:
     if name.startswith("_"):
         return None
-    return typing.get_type_hints(cls).get(name) or _result_type(getattr(cls, name, None))
+    return _field_types(cls).get(name) or _result_type(getattr(cls, name, None))
 
 
 def _mentions(hint: ast.expr | str | None, aliases: set[str]) -> bool:

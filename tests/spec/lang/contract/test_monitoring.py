@@ -11,6 +11,7 @@ from ballotproof.spec.lang.protocol import methods_of
 from ballotproof.spec.nodes.raft import Raft, RaftCluster
 
 from ....agree.two_engines import compare, loaded
+from ....docs.command import run_here
 
 pytestmark = pytest.mark.critical
 
@@ -123,3 +124,13 @@ def test_a_text_that_was_loaded_earlier_does_not_disturb_a_monitor():
     text = TEXT.replace("FIRST", "None")
     assert keeps_order(f"from __future__ import annotations{text}")
     assert keeps_order(text)
+
+
+def test_a_class_may_be_renamed_between_two_checks_in_one_process(tmp_path):
+    text = f"from __future__ import annotations\n{TEXT.replace('FIRST', 'None')}"
+    field = "    applied: int = 0"
+    with_skip = text.replace(field, f"{field}\n    last: Skip | None = None")
+    for version in (with_skip, text.replace("class Skip", "class Skipped")):
+        (tmp_path / "mine.py").write_text(version, "utf-8")
+        code, said = run_here(["check", "mine.py", "--threads=1"], tmp_path)
+        assert code == 12, said
