@@ -110,7 +110,7 @@ class ProductionHistory(
     @action
     def request(self, node: Id, request: AnyRequest | FeatureRequest) -> None:
         before, commit = self.view(node), self.known_commit(node)
-        super().request(node, request)
+        super().request(node, request)  # type: ignore[arg-type]  # it is widened
         if isinstance(request, Read):
             self.record_read(node)
         elif not isinstance(request, TransferTo):

@@ -132,5 +132,5 @@ def test_a_class_may_be_renamed_between_two_checks_in_one_process(tmp_path):
     with_skip = text.replace(field, f"{field}\n    last: Skip | None = None")
     for version in (with_skip, text.replace("class Skip", "class Skipped")):
         (tmp_path / "mine.py").write_text(version, "utf-8")
-        code, said = run_here(["check", "mine.py", "--threads=1"], tmp_path)
+        code, said = run_here(["check", "mine.py", "--threads=1", "--effort=1"], tmp_path)
         assert code == 12, said
