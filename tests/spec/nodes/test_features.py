@@ -248,7 +248,10 @@ def test_all_features_pass_together(names, tmp_path):
 @pytest.mark.nightly
 @pytest.mark.parametrize(
     "names",
-    [["PreVote"], ["CheckQuorum"], ["Transfer"], ["AsyncApply"], ["CheckQuorum", "AsyncDisk"]],
+    [
+        *(["PreVote"], ["CheckQuorum"], ["Transfer"], ["AsyncApply"], ["CheckQuorum", "AsyncDisk"]),
+        ["PreVote", "CheckQuorum", "Transfer", "ReadIndex", "AsyncApply", "AsyncDisk"],
+    ],
     ids="+".join,
 )
 def test_a_class_with_features_is_proved(names, tmp_path):
