@@ -87,6 +87,9 @@ class SymbolicActionResult:
     """For each ``if``: the condition that it is reached, its test, and the source of that."""
     loops: tuple[EncodedLoop, ...] = ()
     """The loops for which an invariant stands. They allow more steps than Python takes."""
+    code: tuple[object, ...] = ()
+    """The statements that this case has executed, which determine its meaning. Each draw has the
+    number of its case. Each ``if`` is its test, with the value that the case gives it, if any."""
 
 
 @dropping_empty_sequences()
@@ -123,6 +126,7 @@ def execute_symbolically(
                 done.constants,
                 done.branches,
                 done.loops,
+                done.code,
             )
         )
     return found
@@ -154,6 +158,10 @@ class _ExecutionState:
     constants: tuple[Term, ...]
     branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
     loops: tuple[EncodedLoop, ...] = ()
+    code: tuple[object, ...] = ()
+
+    def noting(self, *executed: object) -> _ExecutionState:
+        return replace(self, code=(*self.code, executed))
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,7 +220,7 @@ class _SymbolicExecutor:
         self, s: n.Choose, run: _ExecutionState
     ) -> Iterator[_ExecutionState]:
         """Draw a parameter from each family of the domain, Skolemising the family's variables."""
-        for family in self.ev.element_families(s.domain, run.env, s.sort):
+        for number, family in enumerate(self.ev.element_families(s.domain, run.env, s.sort)):
             name = s.name
             values = {x: self.ev.signature.fresh_constant(name, x.sort) for x in family.binders}
             fixed = t.substitute(family.guard, values)
@@ -230,9 +238,9 @@ class _SymbolicExecutor:
                     (t.conjunction((fixed, t.equal(drawn, x))), x, [*shown[:1], label])
                     for label, x in timers.items()
                 ]
-            for guard, value, label in cases:
+            for part, (guard, value, label) in enumerate(cases):
                 yield replace(
-                    run,
+                    run.noting(s, number, part, len(cases)),
                     env=run.env.with_binding(s.name, value),
                     guard=(*run.guard, guard),
                     facts=(*run.facts, *tags),
@@ -257,7 +265,8 @@ class _SymbolicExecutor:
         """Execute a statement that is reached only if ``path`` holds. After a refusal, go on with
         the next one, so that one run reports all refusals."""
         try:
-            return self._execute_statement(s, run, path)
+            after = self._execute_statement(s, run, path)
+            return after if isinstance(s, n.Branch) else after.noting(s)
         except Unsupported as refusal:
             if self.depth or not self.ev.is_node_code:
                 raise
@@ -312,10 +321,11 @@ class _SymbolicExecutor:
         test = self.ev.evaluate_formula(s.test, run.env)
         run = replace(run, tests=(*run.tests, test), branches=(*run.branches, (path, test, s.test)))
         if test in (t.TRUE, t.FALSE) and self._may_skip_dead_code:
+            run = run.noting(s.test, test is t.TRUE)
             for x in s.then if test is t.TRUE else s.orelse:
                 run = self.execute_statement(x, run, path)
             return run
-        before, guards = run.env, len(run.guard)
+        before, guards, run = run.env, len(run.guard), run.noting(s.test)
         ends: list[SymbolicEnvironment] = []
         for block, when in ((s.then, test), (s.orelse, t.negate(test))):
             run = replace(run, env=before)
@@ -323,6 +333,7 @@ class _SymbolicExecutor:
                 for x in block:
                     run = self.execute_statement(x, run, t.conjunction((path, when)))
             ends.append(run.env)
+            run = run.noting()  # the end of the block
         then, orelse = ends
         if run.loops or self.open_loops:  # only these guards tell what follows a loop's result
             self.ev.context.append(((), t.conjunction(run.guard[guards:]), ()))

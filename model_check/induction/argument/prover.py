@@ -31,6 +31,7 @@ from ..solving.results import (
     RESOURCES,
     TIME_LIMIT,
     ObligationResult,
+    PreservedCase,
     Problem,
     ProofStatus,
     TooManyOpenError,
@@ -39,6 +40,7 @@ from ..solving.strategies import BY_DEPTH
 from .counterexamples import Failure, Judge
 from .explanation import explain_failure, name_handler
 from .fitting import FittedWorlds
+from .handler_cache import HandlerCache
 from .partial_model import PartialModel
 from .python_replay import find_gap, is_true_counterexample
 from .query_cache import QueryCache
@@ -130,11 +132,14 @@ class ArgumentProver(BaseProver):
             }
         found: dict[str, ObligationResult] = {}
         own = [x for x in obligations if x.property_name not in self._inherited]
-        for some in (own, obligations) if 0 < len(own) < len(obligations) else (obligations,):
-            for self._is_brief in (True, False):
-                if self._is_brief or self._needs_second_round(found):
-                    self._held, self.uses = found, LemmaUses(self.conditions)
-                    found = self._prove_round(obligations, some, report)
+        try:
+            for some in (own, obligations) if 0 < len(own) < len(obligations) else (obligations,):
+                for self._is_brief in (True, False):
+                    if self._is_brief or self._needs_second_round(found):
+                        self._held, self.uses = found, LemmaUses(self.conditions)
+                        found = self._prove_round(obligations, some, report)
+        finally:
+            self._handlers.save()
         self._is_brief, self._held, self._begun = False, {}, {}
         return found
 
@@ -194,6 +199,7 @@ class ArgumentProver(BaseProver):
 
         def add(result: ObligationResult) -> None:
             found[result.name] = result
+            self._handlers.add(result.preserved)
             if report is not None:
                 report(result)
 
@@ -342,12 +348,19 @@ class ArgumentProver(BaseProver):
         names = [x for x in written if written[x].is_derived and x not in cited]
         return [*names, *(primed(x) for x in names)]
 
-    @cached_property
-    def _queries(self) -> QueryCache:
+    @property
+    def _may_skip_solver(self) -> bool:
         settings = self.settings
         needs_solver = settings.seeds or settings.smtlib is not None or settings.solver != "z3"
-        enabled = self.uses_cache and not (needs_solver or settings.lock)
-        return QueryCache(self.encoder_for_options(MODELS), enabled=enabled)
+        return self.uses_cache and not (needs_solver or settings.lock)
+
+    @cached_property
+    def _queries(self) -> QueryCache:
+        return QueryCache(self.encoder_for_options(MODELS), enabled=self._may_skip_solver)
+
+    @cached_property
+    def _handlers(self) -> HandlerCache:
+        return HandlerCache(self.conditions, enabled=self._may_skip_solver)
 
     @cached_property
     def _model(self) -> PartialModel:
@@ -365,13 +378,41 @@ class ArgumentProver(BaseProver):
             return self._derive_lemma(obligation)
         start_s = time.process_time()
         try:
-            queries = self.encoder_for_options(BY_DEPTH).queries(obligation, among)
-            if not queries and obligation.part is ObligationKind.CONSECUTION:
-                return self.build_unchanged_result(obligation)
-            result = self._answer_queries(obligation, queries)
+            settled = self._look_up_cases(obligation, among)
+            queries = self.encoder_for_options(BY_DEPTH).queries(obligation, among, settled=settled)
+            earlier = [x.lemmas for x in settled.values() if x.lemmas is not None]
+            proved: dict[int, Sequence[str]] = {}
+            if not (queries or earlier) and obligation.part is ObligationKind.CONSECUTION:
+                result = self.build_unchanged_result(obligation)
+            else:
+                used = {x for lemmas in earlier for x in lemmas}
+                result = self._answer_queries(obligation, queries, used, proved)
         except Unsupported as error:
             return ObligationResult(obligation.key, ProofStatus.UNSUPPORTED, reason=str(error))
-        return replace(result, seconds=time.process_time() - start_s)
+        left = {*settled, *(x.case for x in queries)} - proved.keys()
+        preserved = tuple(
+            self._handlers.describe(obligation, case, proved.get(i))
+            for i, case in enumerate(self._list_cacheable_cases(obligation))
+            if i not in left
+        )
+        return replace(result, preserved=preserved, seconds=time.process_time() - start_s)
+
+    def _list_cacheable_cases(self, obligation: ProofObligation) -> list[SymbolicActionResult]:
+        if obligation.action is None or not self._handlers.covers(obligation):
+            return []
+        return self.encoder_for_options(BY_DEPTH).action_cases(obligation.action)
+
+    def _look_up_cases(
+        self, obligation: ProofObligation, among: Sequence[str] | None
+    ) -> dict[int, PreservedCase]:
+        """Return the cases that earlier runs have proved, from lemmas that may be assumed now."""
+        if not (cases := self._list_cacheable_cases(obligation)):
+            return {}
+        before = self.conditions.invariants_by_name if among is None else among
+        available = {*self.post_state_hypotheses(obligation)}
+        available.update(before if self.conditions.may_assume_invariants(obligation) else ())
+        found = (self._handlers.look_up(obligation, x, available) for x in cases)
+        return {i: x for i, x in enumerate(found) if x is not None}
 
     def _case_of(self, obligation: ProofObligation, query: Query) -> SymbolicActionResult | None:
         if obligation.action is None or obligation.part is ObligationKind.DEFINED:
@@ -379,8 +420,14 @@ class ArgumentProver(BaseProver):
         return self.encoder_for_options(BY_DEPTH).action_cases(obligation.action)[query.case]
 
     def _answer_queries(
-        self, obligation: ProofObligation, queries: Sequence[Query]
+        self,
+        obligation: ProofObligation,
+        queries: Sequence[Query],
+        used: set[str],
+        proved: dict[int, Sequence[str]],
     ) -> ObligationResult:
+        """``used`` has the lemmas of the cases that need no query. Each case that is proved here
+        is added to ``proved``, with its lemmas."""
         encoder, settings = self.encoder_for_options(BY_DEPTH), self.settings
         is_guess = self._gives_up_early(obligation)
         own, is_definedness = obligation.property_name, obligation.part is ObligationKind.DEFINED
@@ -388,7 +435,7 @@ class ArgumentProver(BaseProver):
         cited = [*premises, *self._list_citations(obligation.goal, obligation.name)]
         cited += [primed(x) for x in cited]
         answers: dict[str, HandlerAnswer] = {}
-        used, work, problems = set[str](), 0, list[Problem]()
+        work, problems = 0, list[Problem]()
         begun: dict[tuple[object, ...], ProofSearch] = {}
         seeds = [*range(1, settings.seeds + 1)]
         record, searched = dict[str, Parts](), 0
@@ -455,6 +502,7 @@ class ArgumentProver(BaseProver):
                     record[name] = record_search(search, is_for_lock=settings.lock)
                 seeds = [x for x in seeds if start(seed=x).run() is None]
             used.update(lemmas)
+            proved[query.case] = lemmas
         if kinds := {x.answer for x in answers.values()} - {Answer.HOLDS}:
             self._begun |= begun
             reason = NOT_INDUCTIVE if Answer.NOT_INDUCTIVE in kinds else Answer.UNDECIDED.value

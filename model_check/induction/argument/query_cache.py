@@ -1,8 +1,8 @@
 """Remember which lemmas proved a query, by the text of its formulas.
 
-The cache of :mod:`..solving.cache` has one entry for all handlers of ``receive``, and belongs to
-one proof. This one has an entry for each lemma and handler, and no name is part of its key. So an
-edit costs only the queries that it changes, and a variant shares the others with its base.
+The cache of :mod:`.handler_cache` misses after any edit of a handler, and after a field is added.
+Many queries are then still the same, since their lemmas do not read what has changed. No name is
+part of the key, so a variant shares those with its base.
 """
 
 from __future__ import annotations

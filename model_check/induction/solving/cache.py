@@ -11,7 +11,7 @@ input selects. So an edit of one handler leaves the digests of the other actions
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import astuple, fields, is_dataclass, replace
 from functools import cache
 from pathlib import Path
@@ -41,6 +41,7 @@ __all__ = [
     "hash_obligation_inputs",
     "hash_property",
     "instance_cache_key",
+    "serialise_tree",
 ]
 
 T = TypeVar("T")
@@ -205,18 +206,18 @@ def _serialise_node(x: n.FieldDecl | n.Action | n.Property) -> str:
             # `repr` does not tell dicts from sets, and the encoder has rules for the cluster model.
             return repr((x.name, x.sort, astuple(x.sort), is_in_cluster_model(x.span)))
         case n.Action():
-            return _serialise_tree((x.parameters, x.body))
+            return serialise_tree((x.parameters, x.body))
         case n.Property():
-            return _serialise_tree(replace(x, doc=""))
+            return serialise_tree(replace(x, doc=""))
         case _:
             assert_never(x)
 
 
-def _serialise_tree(root: object) -> str:
+def serialise_tree(root: object, read: Callable[[object, str], object] = getattr) -> str:
     """Serialise what ``repr`` shows, but each distinct subtree once: every expression has a sort,
-    and that of a server is long."""
+    and that of a server is long. ``read`` returns a field of a node, or what stands for it."""
     rows: dict[str, int] = {}
-    known: dict[int, int] = {}
+    known: dict[int, tuple[object, int]] = {}  # each entry keeps its id valid
 
     def number_of(x: object) -> int:
         if id(x) not in known:
@@ -225,10 +226,10 @@ def _serialise_tree(root: object) -> str:
             if names is None and type(x) is not tuple:
                 row = repr(x)
             else:
-                parts = x if type(x) is tuple else [getattr(x, name) for name in names or ()]
+                parts = x if type(x) is tuple else [read(x, name) for name in names or ()]
                 row = f"{type(x).__name__}{[number_of(y) for y in parts]}"
-            known[id(x)] = rows.setdefault(row, len(rows))
-        return known[id(x)]
+            known[id(x)] = x, rows.setdefault(row, len(rows))
+        return known[id(x)][1]
 
     number_of(root)
     return "\n".join(rows)
@@ -245,8 +246,9 @@ def encoder_source_files() -> list[Path]:
     here = Path(__file__).resolve().parents[2]
     folders = ("backends/fol", "induction/obligations", "induction/solving", "ir", "passes")
     files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
-    trusted = ("goals", "instantiation", "orders", "prover", "query_cache", "search")
-    files += [here / f"induction/argument/{x}.py" for x in (*trusted, "division", "opaque_helpers")]
+    trusted = ["goals", "instantiation", "orders", "prover", "query_cache", "search"]
+    trusted += ["division", "opaque_helpers", "handler_cache"]
+    files += [here / f"induction/argument/{x}.py" for x in trusted]
     files += [here / f"induction/records/{x}.py" for x in ("instances", "replaying_prover")]
     return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
 

@@ -7,7 +7,7 @@ several queries, and all of them must be unsatisfiable.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
 from functools import cached_property, partial
@@ -267,10 +267,14 @@ class QueryEncoder:
         return self._cases[id(action)][1]
 
     def queries(
-        self, obligation: ProofObligation, lemmas: Iterable[str] | None = None
+        self,
+        obligation: ProofObligation,
+        lemmas: Iterable[str] | None = None,
+        *,
+        settled: Collection[int] = (),
     ) -> list[Query]:
         """Return the queries of an obligation, with ``lemmas`` (default: all invariants) as
-        hypotheses.
+        hypotheses. The ``settled`` cases of its action get none.
 
         A primed name, ``x'``, denotes that invariant in the post-state.
 
@@ -297,6 +301,8 @@ class QueryEncoder:
         assert obligation.action is not None
         made = []
         for i, case in enumerate(self.action_cases(obligation.action)):
+            if i in settled:
+                continue
             goal = self._drop_unchanged_conjuncts(obligation, self.goal_formula(obligation, case))
             if goal is t.TRUE:
                 continue

@@ -6,6 +6,7 @@ import math
 import time
 from enum import Enum
 from pathlib import Path
+from typing import NamedTuple
 
 from ....spec.lang.classes import dataclass
 from ...backends.fol.terms import Term
@@ -18,6 +19,7 @@ __all__ = [
     "RESOURCES",
     "TIME_LIMIT",
     "ObligationResult",
+    "PreservedCase",
     "Problem",
     "ProofStatus",
     "ProverSettings",
@@ -50,6 +52,17 @@ class ProofStatus(Enum):
             ProofStatus.IMPLIED,
             ProofStatus.INHERITED,
         )
+
+
+class PreservedCase(NamedTuple):
+    """One case of an action preserves the invariant ``claim``. ``code`` is the digest of that case,
+    and ``digest`` that of the claim with its ``lemmas``. Those are None if the case leaves the
+    claim's formula as it is."""
+
+    code: str
+    claim: str
+    digest: str
+    lemmas: tuple[str, ...] | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +99,8 @@ class ObligationResult:
     """For a written argument, the record of each query that was solved in this run."""
     searched: int = 0
     """How many of those queries needed more than the record that the prover was given."""
+    preserved: tuple[PreservedCase, ...] = ()
+    """For a written argument, the cases that were proved in this run, for the cache."""
 
     @property
     def name(self) -> str:
