@@ -29,10 +29,18 @@ from ..solving.results import RESOURCES, Problem, ProverSettings
 from ..solving.strategies import BY_DEPTH
 from .checker import Premises, TermTable
 from .cuts import GOAL, join_refutations
+from .formula_translation import FormulaTranslator
 from .ground_prover import Instance, Step, refute
 from .quantifier_instances import QuantifierInstantiator
+from .transition_system import CertificateTransitionSystem
 
-__all__ = ["refute_by_subgoals", "refute_coverage", "refute_disorder", "refute_from_record"]
+__all__ = [
+    "refute_briefly",
+    "refute_by_subgoals",
+    "refute_coverage",
+    "refute_disorder",
+    "refute_from_record",
+]
 
 Instantiators = Callable[[EncodingOptions], QuantifierInstantiator]
 
@@ -62,6 +70,35 @@ class _StrictReplay(_Replay):
 
     def run(self, **_: bool) -> Failure | None:
         return None if self.follow_record() else Failure(Subgoal(self.query.goal))
+
+
+class _BriefSearch(ProofSearch):
+    """Gives up at the first hard subgoal."""
+
+    def run(self, **_: bool) -> Failure | None:
+        return super().run(is_guess=True)
+
+
+def refute_briefly(
+    statement: CertificateTransitionSystem,
+    translate: FormulaTranslator,
+    obligation: ProofObligation | None,
+    query: Query,
+    premises: Premises,
+    resources: int,
+) -> list[Step] | None:
+    """Refute the premises of a query in a proof with ``triggers="tags"``, if the search finds it
+    easy. The query itself has no tags, and that of a link has no ``obligation``."""
+
+    @cache
+    def each(style: EncodingOptions) -> QuantifierInstantiator:
+        own = replace(style, order=statement.style.order, sealed=statement.style.sealed)
+        return QuantifierInstantiator(translate.with_other_hints(own))
+
+    steps = _refute_after_search(each, obligation, query, premises, resources, _BriefSearch)
+    # The search's encoding may have symbols that the system lacks, which the checker would reject.
+    is_stated = statement.vocabulary.terms.functions.keys() <= statement.data["functions"].keys()
+    return steps if is_stated else None
 
 
 def refute_from_record(
@@ -97,17 +134,14 @@ def refute_by_subgoals(
 
 def _refute_after_search(
     instantiators: Instantiators,
-    obligation: ProofObligation,
+    obligation: ProofObligation | None,
     query: Query,
     premises: Premises,
     resources: int,
     new_search: Callable[..., ProofSearch],
 ) -> list[Step] | None:
-    main, own = instantiators(BY_DEPTH), obligation.property_name
+    main, own = instantiators(BY_DEPTH), "" if obligation is None else obligation.property_name
     after = {x: f for x, f in query.hypotheses.items() if is_primed(x)}
-    lowering, is_definedness = main.translate.lowering, obligation.part is ObligationKind.DEFINED
-    cases = [] if is_definedness else main.translate.action_cases(obligation)
-    case = cases[query.case] if cases else None
     start = partial(
         new_search,
         lambda style: instantiators(style).translate.lowering,
@@ -115,11 +149,19 @@ def _refute_after_search(
         ProverSettings(resources=resources),
         own=own,
         cited=query.hypotheses,
-        premises=lowering.conditions.list_premises("defined" if is_definedness else own),
-        division=None if is_definedness else lowering.hints_of(own, case),
         later={x: partial(after.__getitem__, x) for x in after},
-        induction=lowering.induction_of(obligation),
     )
+    if obligation is not None:
+        lowering = main.translate.lowering
+        is_definedness = obligation.part is ObligationKind.DEFINED
+        cases = [] if is_definedness else main.translate.action_cases(obligation)
+        case = cases[query.case] if cases else None
+        start = partial(
+            start,
+            premises=lowering.conditions.list_premises("defined" if is_definedness else own),
+            division=None if is_definedness else lowering.hints_of(own, case),
+            induction=lowering.induction_of(obligation),
+        )
     searches = (start(seed=x) for x in range(SEEDS))
     if (search := next((x for x in searches if x.run() is None), None)) is None:
         return None

@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import copy
+from functools import cache
 
 from ...backends.fol import terms as t
 from ...backends.fol.execute import SymbolicActionResult
@@ -25,7 +26,7 @@ from ..obligations.proof_obligations import ProofObligation
 from ..solving.queries import Query, QueryEncoder
 from .checker import BOOL, INT, TRUE, Rejected, TermTable
 
-__all__ = ["FormulaTranslator", "SymbolTable"]
+__all__ = ["FormulaTranslator", "SymbolTable", "without_hints"]
 
 
 class SymbolTable:
@@ -235,6 +236,14 @@ class FormulaTranslator:
                 )
             case _:
                 return make(term.op, None, *parts)
+
+
+@cache
+def without_hints(f: Term) -> Term:
+    """Erase the predicates that only trigger instantiation, as the translation does."""
+    if f.function is not None and _is_always_true_hint_predicate(f.function):
+        return t.TRUE
+    return t.map_direct_subterms(f, without_hints) if f.args else f
 
 
 def _is_always_true_hint_predicate(f: Function) -> bool:

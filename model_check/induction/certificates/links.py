@@ -12,8 +12,11 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from ...support.worker_pool import run_in_parallel
+from ..solving.results import RESOURCES
+from .arguments import refute_briefly
 from .checker import Premises, needed_links
-from .ground_prover import refute
+from .formula_translation import without_hints
+from .ground_prover import Step, refute
 from .quantifier_instances import QuantifierInstantiator
 from .transition_system import CertificateTransitionSystem
 
@@ -38,6 +41,7 @@ ATTEMPTS = (
     Attempt(3_000_000, guarded=True),
     Attempt(3_000_000, guarded=True, models=True),
 )
+"""The search comes after the first of these, and the others are the last resort."""
 
 ATTEMPTS_BY_READS = (
     Attempt(500_000),
@@ -49,7 +53,7 @@ ATTEMPTS_BY_READS = (
     Attempt(6_000_000, deep=True, opaque=True),
 )
 """Each attempt has its own tuning of Z3. On the large formulas of a core, building models can
-take minutes within a higher limit."""
+take minutes within a higher limit. The search is slower than these attempts."""
 
 MOST_LINKS_WITH_MODELS = 300
 """In a larger proof of code, Z3 may not return from building a model, whatever its limit."""
@@ -72,6 +76,9 @@ def add_links(
     def prove(place: str, name: str, converse: bool, premises: Premises) -> dict[str, Any] | None:
         renaming = statement.link_renaming(place, name)
         for seed, (resources, guarded, models, lean, deep, opaque) in enumerate(attempts):
+            may_search = seed == 1 and not (statement.style.by_reads or renaming)
+            if may_search and (steps := _search(statement, place, name, converse, premises)):
+                return statement.numbering.encode_refutation(steps)
             if models and not may_build_models:
                 continue
             query = statement.link_query(
@@ -109,3 +116,18 @@ def add_links(
         if report is not None:
             report(done, len(tasks), f"certificate of {place}/{name}")
     return unlinked
+
+
+def _search(
+    statement: CertificateTransitionSystem,
+    place: str,
+    name: str,
+    converse: bool,
+    premises: Premises,
+) -> list[Step] | None:
+    """Search for the link of an invariant, in a proof with tags."""
+    query = statement.link_query(place, name, converse=converse, guarded=False)
+    plain = replace(
+        query, facts=(*map(without_hints, query.facts),), goal=without_hints(query.goal)
+    )
+    return refute_briefly(statement, statement.translate, None, plain, premises, RESOURCES)

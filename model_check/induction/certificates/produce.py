@@ -1,18 +1,20 @@
 """Produce the certificate of a proof that the prover has completed. Nothing here is trusted.
 
 The ground prover derives a contradiction, in the rules of the checker, from instances of
-quantifiers. They come from the record or the search (:mod:`.arguments`). With the triggers "tags"
-and "reads", Z3 is asked for them instead of the search, in the style of the prover's result.
+quantifiers. They come from the record or the search (:mod:`.arguments`). With the triggers "tags",
+Z3 is first asked for them once, in the style of the prover's result. Other styles and seeds are the
+last resort, and take the place of the search with the triggers "reads".
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import Unsupported
 from ...backends.fol.signature import EncodingOptions
 from ...support.worker_pool import run_in_parallel
 from ..obligations.names import is_primed, unprimed
@@ -22,12 +24,19 @@ from ..records.format import Parts
 from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import (
+    BY_DEPTH,
     FIRST_TRY_RESOURCES,
     WITHOUT_TRIGGERS,
     fallback_encodings,
     first_attempt_encoding,
 )
-from .arguments import refute_by_subgoals, refute_coverage, refute_disorder, refute_from_record
+from .arguments import (
+    refute_briefly,
+    refute_by_subgoals,
+    refute_coverage,
+    refute_disorder,
+    refute_from_record,
+)
 from .checker import TRUE, Obligation, Premises, obligation_title
 from .cuts import GOAL, join_refutations
 from .formula_translation import FormulaTranslator
@@ -210,7 +219,31 @@ class _RefutationProducer:
                 return steps
             if obligation.part is ObligationKind.DEFINED:
                 return self.refute_in_parts(whole, premises, result)
-        return self.refute_query(query, premises, result)
+        search = partial(self.refute_by_search, obligation, query, premises)
+        return self.refute_query(query, premises, result, None if self.style.by_reads else search)
+
+    def refute_by_search(
+        self,
+        obligation: ProofObligation,
+        query: Callable[[FormulaTranslator], Query | None],
+        premises: Premises,
+    ) -> list[Step] | None:
+        """Search in a proof with tags. The search has its own encoding; where that gives other
+        formulas than the system has, there is no refutation."""
+        try:
+            if (whole := query(translate := self._translate_for_search)) is None:
+                return None
+            return refute_briefly(
+                self.statement, translate, obligation, whole, premises, self.resources
+            )
+        except Unsupported:
+            return None
+
+    @cached_property
+    def _translate_for_search(self) -> FormulaTranslator:
+        style = replace(BY_DEPTH, order=self.style.order, sealed=self.style.sealed)
+        lowering = QueryEncoder(self.statement.conditions, style)
+        return FormulaTranslator(self.statement.vocabulary, lowering)
 
     def refute_in_parts(
         self, whole: Query, premises: Premises, result: ObligationResult | None
@@ -233,13 +266,17 @@ class _RefutationProducer:
         query: Callable[[FormulaTranslator], Query | None],
         premises: Premises,
         result: ObligationResult | None,
+        search: Callable[[], list[Step] | None] | None = None,
     ) -> list[Step] | None:
-        """Refute the premises with the instances that Z3 needs for their query, in some style."""
+        """Refute the premises with the instances that Z3 needs for their query, in some style.
+        The ``search`` comes after the first attempt."""
         asked = set()
         attempts = [(*x, False) for x in self.solver_configurations_to_try(result)]
         # A pattern is lost when a step puts a conditional into it, and Z3 may then infer none.
         attempts.insert(SEEDS, (*attempts[0][:-1], True))
-        for style, resources, seed, models, by_tags in attempts:
+        for i, (style, resources, seed, models, by_tags) in enumerate(attempts):
+            if i == 1 and search is not None and (steps := search()) is not None:
+                return steps
             instantiator = self.quantifier_instantiator_for(style, by_tags=by_tags)
             instances: list[Instance] | None = []
             if (question := query(instantiator.translate)) is not None:

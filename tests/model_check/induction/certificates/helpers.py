@@ -10,11 +10,15 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
+import pytest
 import z3  # type: ignore[import-untyped]  # ships no types
 from click.testing import CliRunner
 
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.induction.certificates.checker import TermTable
+from ballotproof.model_check.induction.certificates.quantifier_instances import (
+    QuantifierInstantiator,
+)
 
 EXAMPLES = str(Path(__file__).with_name("examples.py"))
 
@@ -34,6 +38,16 @@ def check(directory: Path, *arguments: str) -> tuple[int, str]:
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=120)
     assert done.stderr == ""
     return done.returncode, done.stdout
+
+
+def fail_attempts_with_tags(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Leave a proof with tags only the search, whose styles have none."""
+    find = QuantifierInstantiator.find_refuting_instantiations
+
+    def find_without_tags(self: Any, question: Any, style: Any, **limits: Any) -> Any:
+        return None if style.tags else find(self, question, style, **limits)
+
+    monkeypatch.setattr(QuantifierInstantiator, "find_refuting_instantiations", find_without_tags)
 
 
 def read(directory: Path, kind: str) -> Any:

@@ -16,7 +16,7 @@ from ballotproof.model_check.induction.certificates import checker, produce, tra
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.model_check.ir.nodes import Action
 
-from .helpers import certify, check, example
+from .helpers import certify, check, example, fail_attempts_with_tags
 
 
 def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None:
@@ -52,6 +52,20 @@ def test_several_proofs_share_a_directory(tmp_path: Path) -> None:
 def test_step_invariants_are_certified_for_a_step_that_only_loses_a_message(tmp_path: Path) -> None:
     assert certify(tmp_path, "raft.election")[0] == ExitCode.HOLDS
     assert "2 stuttering" in check(tmp_path)[1]
+
+
+@pytest.mark.parametrize(
+    "target", ["paxos.single_decree", example("Reports")], ids=["paxos", "orders"]
+)
+def test_the_search_certifies_what_the_triggers_do_not(
+    target: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fail_attempts_with_tags(monkeypatch)
+    code, text = certify(tmp_path, target)
+    assert code == ExitCode.HOLDS, text
+    assert check(tmp_path)[0] == 0
+    monkeypatch.setattr(produce, "refute_briefly", lambda *_: None)
+    assert certify(tmp_path, target)[0] == ExitCode.INCONCLUSIVE
 
 
 def test_a_quantifier_that_has_lost_its_pattern_is_instantiated(tmp_path: Path) -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.model_check.induction.certificates import checker, links
 
-from .helpers import Oracle, certify, check, edit, example, read
+from .helpers import Oracle, certify, check, edit, example, fail_attempts_with_tags, read
 
 TWO_CLASSES = """
 from ballotproof import *
@@ -292,3 +292,15 @@ def test_a_link_that_is_not_found_is_named_as_trusted(tmp_path, monkeypatch):
 def test_a_certificate_of_format_1_is_verified_and_its_trust_is_named(capsys):
     assert checker.main([str(Path(__file__).with_name("format_1"))]) == 0
     assert "trusted: every `after` formula" in capsys.readouterr().out
+
+
+def test_the_search_links_the_invariants_that_the_triggers_do_not(tmp_path, monkeypatch):
+    def list_unlinked_properties():
+        assert certify(tmp_path, example("Mutex"))[0] == 0
+        assert check(tmp_path)[0] == 0
+        return {x.rpartition("/")[2] for x in read(tmp_path, "system")["unlinked"]}
+
+    fail_attempts_with_tags(monkeypatch)
+    assert list_unlinked_properties() == {"waits_when_idle"}  # a step invariant gets no search
+    monkeypatch.setattr(links, "refute_briefly", lambda *_: None)
+    assert "inside_owns" in list_unlinked_properties()
