@@ -159,3 +159,88 @@ def test_random_edits_with_one_cache(prove, sample):
         if edit.get("first") == "Reset":
             edit["up"] = UNPROVED["the other class"]["up"]
         assert prove(edit) == prove(edit, "--no-cache"), edit
+
+
+STEPS = """
+from ballotproof import *
+
+
+class Site(Sort): ...
+
+
+class Group({groups}[Site]): ...
+
+
+class Steps(Protocol):
+    step = Const[int]()
+
+    x: int
+    y: int
+    ok: bool
+
+    def init(self) -> None:
+        self.x = 0
+        self.y = 0
+        self.ok = True
+
+    @assumption
+    def forward(self) -> bool:
+        return self.step >= {step}
+
+    @action
+    def move(self) -> None:
+        self.x += self.step
+        self.y = self.x
+
+    @action
+    def meet(self, p: Group, q: Group) -> None:
+        self.ok = any(s in q for s in p)
+
+    @invariant
+    def have_met(self) -> bool:
+        return self.ok
+
+    @constraint
+    def few(self) -> bool:
+        return self.x <= 1
+
+
+MODELS = [Model(name="one", protocol=Steps, sizes={{Site: 1}}, constants={{"step": 1}})]
+
+
+class Lemmas(Steps):
+    @lemma
+    def {first}_positive(self) -> bool:
+        return self.{first} >= 0
+
+    @lemma(uses=[{first}_positive])
+    def {second}_positive(self) -> bool:
+        return self.{second} >= 0
+"""
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize(
+    ("before", "after", "failing"),
+    [
+        ({}, {"step": -1}, "x_positive"),
+        ({}, {"groups": "SubsetOf"}, "have_met"),
+        # Each lemma follows from the other after the step, so only the first one fails.
+        ({"step": -1}, {"step": -1, "first": "y", "second": "x"}, "y_positive"),
+    ],
+    ids=["a weaker assumption", "no quorums", "a later lemma after the step"],
+)
+def test_a_handler_is_proved_again_if_it_may_assume_less(
+    before, after, failing, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
+
+    def list_failing(name, edit):
+        parts = {"groups": "QuorumOf", "step": 1, "first": "x", "second": "y"} | edit
+        (folder := tmp_path / name).mkdir()
+        (folder / "steps.py").write_text(STEPS.format(**parts), "utf-8")
+        _, said = run_here(["prove", "steps.py", "--jobs=1", "--json"], folder)
+        return [k for k, x in read_answer(said)[1].items() if list_failures(x)]
+
+    assert failing not in list_failing("before", before)
+    assert list_failing("after", after) == [failing]
