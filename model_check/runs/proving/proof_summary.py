@@ -84,6 +84,6 @@ def _name_files(answer: ProofAnswer, saved_as: str | None) -> str:
         record = f", {lock.name}" if lock is not None and is_lock_file(lock) else ""
         return f"To cite it, keep {file}{record} and the files that it imports."
     if saved_as is not None:
-        return f"To cite it, keep {saved_as} and {file}."
+        return f"To cite it, keep {saved_as}, {file} and the files that they import."
     saved = quote_word(f"{Path(file).with_suffix('')}_proof.py")
     return f"To get a file that you can keep and cite, add `--write {saved}`."

@@ -57,6 +57,11 @@ def test_the_sentences_name_only_what_is_proved(prove):
     assert "proof obligations proved" in prove("detailed.py", "!= -1", "--details")
 
 
+def test_a_saved_proof_is_cited_with_all_that_it_needs(prove):
+    said = prove("mine.py", "!= -1", "--auto", "--write", "saved.py")
+    assert "To cite it, keep saved.py, mine.py and the files that they import." in said
+
+
 def test_a_false_goal_gets_no_such_sentence(prove):
     said = prove("unsummed.py", "< 2")
     assert ("false: " in said, "It is proved" in said) == (True, False)
