@@ -18,30 +18,57 @@ from ..backends.codec import State as Fields
 from ..backends.codec import Value
 from ..backends.interpret import Interpreter
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
-from ..explore.search import Finding, Path, RuntimeErrorFound
+from ..explore.search import Finding, Path, RuntimeErrorFound, SearchProgress
 from ..explore.system import State, Transition
 from ..ir.sorts import MapSort, SetSort, Sort
 from ..passes.inline import inline
+from .search_plan import Plan
 
 if TYPE_CHECKING:
     from ..backends.circuit.state_variables import Variable
 
-__all__ = ["ForgedMessages"]
+__all__ = ["ForgedMessages", "WorkOfProof"]
 
 MAX_FAULT_CONFIGURATIONS = 64
 """Initial states may differ in what can be forged, and each such set needs a proof of its own."""
 
+WORK_PER_STATE = 25
+"""Where the search has a budget of states, the proof may take about as long as that search."""
+WORK_PER_REPORT = 100_000
+
 Step = tuple[str, tuple[Value, ...]]
+
+
+class WorkOfProof:
+    """Counts the proof of monotonicity as a part of the search. So it ends within a budget, and
+    whoever follows the progress can stop it, or tell the user that it takes long."""
+
+    def __init__(self, plan: Plan) -> None:
+        self._report, self._work, self._reported = plan.report, 0.0, 0.0
+        self._states = None if plan.work_limit is None else plan.limits.states
+
+    def __call__(self, work: float) -> None:
+        self._work += work
+        if self._states is not None and self._work > WORK_PER_STATE * self._states:
+            raise Unsupported("the proof that it is monotone in them takes too long for its budget")
+        if self._report is not None and self._work >= self._reported + WORK_PER_REPORT:
+            self._reported = self._work
+            self._report(SearchProgress(waiting="proving monotonicity", work=self._work))
 
 
 class ForgedMessages:
     """The messages that some actions can forge in each initial state of a system.
 
-    **Errors** Unsupported says why the reduction does not apply.
+    ``spend`` is told the work of the proof as it goes on. **Errors** Unsupported says why the
+    reduction does not apply.
     """
 
     def __init__(
-        self, system: Interpreter, claims: PropertyChecker, actions: Sequence[str]
+        self,
+        system: Interpreter,
+        claims: PropertyChecker,
+        actions: Sequence[str],
+        spend: Callable[[float], None],
     ) -> None:
         self._system, self._claims, self._actions = system, claims, actions
         try:
@@ -53,7 +80,7 @@ class ForgedMessages:
         )
         self.taken = {action for steps in self._forgeries.values() for action, _ in steps}
         if self.count:
-            self._prove_monotonicity()
+            self._prove_monotonicity(spend)
         self.origins = {self._send(x, steps): x for x, steps in self._forgeries.items()}
         """The states from which the search starts, each with an initial state that leads to it."""
 
@@ -70,7 +97,7 @@ class ForgedMessages:
                     raise Unsupported(f"{step.action} does not only add to a set or a set network")
                 yield (step.action, step.arguments), tuple(added)
 
-    def _prove_monotonicity(self) -> None:
+    def _prove_monotonicity(self, spend: Callable[[float], None]) -> None:
         try:
             from ..backends.circuit.monotonicity import require_monotonicity  # noqa: PLC0415  # loads Z3
         except ImportError as error:  # in the browser
@@ -92,6 +119,7 @@ class ForgedMessages:
                     [*map(self._fields, states)],
                     forgeries,
                     (*names, *claims.refinements),
+                    spend,
                 )
 
     def _send(self, initial: State, steps: Iterable[Step]) -> State:

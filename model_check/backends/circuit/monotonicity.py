@@ -15,7 +15,7 @@ the syntactic :mod:`...ir.message_absence`, this tells senders apart, but covers
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from ....spec.lang.errors import Unsupported
 from ....spec.lang.model import Model
@@ -41,6 +41,8 @@ MAX_ROUNDS = 40
 MAX_DOMAIN_SIZE = 2_000
 MAX_GATES = 1_000_000
 SOLVER_RESOURCES = 50_000_000
+WORK_PER_PROPAGATION = 0.25
+"""Work is counted in units of about a microsecond."""
 
 TOO_LARGE = "the instance is too large to prove that it is monotone in them"
 
@@ -54,17 +56,19 @@ def require_monotonicity(
     initial: Sequence[Fields],
     forgeries: Forgeries,
     properties: Collection[str],
+    spend: Callable[[float], None],
 ) -> None:
     """Prove the obligations for the behaviours from some initial states.
 
-    **In** a specification after ``inline``. **Errors** Unsupported says which one is not proved.
+    **In** a specification after ``inline``. There can be very many queries, so ``spend`` is told
+    the work of each, and may raise an error. **Errors** Unsupported says which one is not proved.
     """
     encoder = ActionEncoder(spec, codec, Circuit())
     domains = StateVariables(encoder).domains_of([constant_state(encoder, x) for x in initial])
     bounds = BoundsChecker(spec, StateLayout(spec, codec), model)
     growing, gates = "", 0
     for _ in range(MAX_ROUNDS):
-        free = _FreeState(spec, codec, bounds, domains)
+        free = _FreeState(spec, codec, bounds, domains, spend)
         if not (new := list(free.find_values_outside(domains))):
             for failure, reason in _Simulation(free, forgeries, properties).obligations():
                 if free.is_possible(failure):
@@ -88,8 +92,16 @@ class _BoundedCircuit(Circuit):
 class _FreeState:
     """Any state within some domains, and the steps out of it."""
 
-    def __init__(self, spec: n.Spec, codec: Codec, bounds: BoundsChecker, domains: Domains) -> None:
-        self.spec, self._bounds = spec, bounds
+    def __init__(
+        self,
+        spec: n.Spec,
+        codec: Codec,
+        bounds: BoundsChecker,
+        domains: Domains,
+        spend: Callable[[float], None],
+    ) -> None:
+        self.spec, self._bounds, self._spend = spec, bounds, spend
+        self._propagations = 0
         self.circuit = _BoundedCircuit()
         self._solver = Z3Solver(self.circuit, SOLVER_RESOURCES)
         self.encoder = ActionEncoder(spec, codec, self.circuit, stops_early=True)
@@ -119,7 +131,11 @@ class _FreeState:
         return outcomes, self.encoder.pop_runtime_error_literal()
 
     def is_possible(self, literal: Literal) -> bool:
-        answer = SatAnswer.UNSATISFIABLE if literal == FALSE else self._solver.solve(literal)
+        if literal == FALSE:
+            return False
+        answer = self._solver.solve(literal)
+        before, self._propagations = self._propagations, self._solver.count_propagations()
+        self._spend(WORK_PER_PROPAGATION * (self._propagations - before))
         if answer is SatAnswer.UNKNOWN:
             raise Unsupported(TOO_LARGE)
         return answer is SatAnswer.SATISFIABLE
@@ -139,7 +155,9 @@ class _FreeState:
                 for value, when in cases.items():
                     if not domains.allows(variable, value):
                         ways.setdefault((variable, value), []).append(circuit.and_(taken, when))
-        return (new for new, whens in ways.items() if self.is_possible(circuit.or_all(whens)))
+        waiting = {new: circuit.or_all(whens) for new, whens in ways.items()}
+        self._solver.define(waiting.values())
+        return (new for new, literal in waiting.items() if self.is_possible(literal))
 
 
 class _Simulation:

@@ -68,6 +68,11 @@ class SatSolver(ABC):
         given = list(clauses)
         self._encode_gates((x for clause in given for x in clause), given)
 
+    def define(self, literals: Iterable[Literal]) -> None:
+        """Add the definitions of some gates ahead of their queries. Each addition to Z3 takes time
+        in proportion to the whole circuit, so one large addition is much faster than many."""
+        self._encode_gates(literals)
+
     def _encode_gates(
         self, mentioned: Iterable[Literal], given: Sequence[Sequence[Literal]] = ()
     ) -> None:

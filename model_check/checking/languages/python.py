@@ -119,13 +119,13 @@ class LoadedProtocol(SearchableProtocolModel):
     def _send_forged_messages(self, actions: tuple[str, ...]) -> None:
         """Apply the Byzantine reduction, or note why it does not apply."""
         from ...backends.interpret import Interpreter  # noqa: PLC0415  # only on request
-        from ..forged_messages import ForgedMessages  # noqa: PLC0415  # likewise
+        from ..forged_messages import ForgedMessages, WorkOfProof  # noqa: PLC0415  # likewise
 
         try:
             require_reducible_search(self.model, self.plan, actions)
             assert isinstance(self.system, Interpreter)
             with self._deadline.enforce():
-                forged = ForgedMessages(self.system, self.claims, actions)
+                forged = ForgedMessages(self.system, self.claims, actions, WorkOfProof(self.plan))
         except TimeoutError:
             raise LimitReached(StopReason.TIME) from None
         except (Unsupported, SpecError) as reason:

@@ -7,8 +7,11 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
+from ballotproof.model_check.checking import forged_messages
 from ballotproof.model_check.checking.check import RuntimeErrorWithTrace, SearchOrder, check
 from ballotproof.model_check.discovery.system_loading import Engine
+from ballotproof.model_check.explore.cpu_limit import CpuLimit
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.spec.lang import BagNetwork, Holds
 from ballotproof.spec.lang.errors import SpecError
 
@@ -199,3 +202,23 @@ def test_expected_counts_are_of_the_full_search_unless_the_actions_are_named():
 def test_forging_must_list_actions(forging):
     with poll() as (model,), pytest.raises(SpecError, match="forging"):
         check(replace(model, forging=forging))
+
+
+def test_a_budget_ends_the_proof_of_monotonicity(monkeypatch):
+    """The full search then takes its place. `--max-states` alone is no such budget."""
+    monkeypatch.setattr(forged_messages, "WORK_PER_STATE", 0)
+    with poll() as (model,):
+        limited = check(model, limits=Limits(states=100), work_limit=0)
+        assert is_reduced(check(model, limits=Limits(states=100)))
+    assert (is_reduced(limited), limited.evidence.states) == (False, 40)
+    assert "takes too long for its budget" in limited.evidence.remarks.notes[0]
+
+
+def test_a_limit_on_cpu_time_ends_the_proof_of_monotonicity(monkeypatch):
+    """After a sampled violation, a written model has such a limit."""
+    monkeypatch.setattr(forged_messages, "WORK_PER_REPORT", 1)
+    seen = []
+    with poll() as (model,):
+        verdict = check(model, report=CpuLimit(0, seen.append))
+    assert (verdict.why, verdict.evidence.states) == (StopReason.TIME, 0)
+    assert [x.waiting for x in seen] == ["proving monotonicity"]
