@@ -16,6 +16,10 @@ asks again.
 **Departures** A removed server stays a learner for as long as it runs. So it learns of its removal
 and stops standing for election, which replaces the rule against disruptive servers of section
 4.2.3. A leader appends its no-op entry only when a change waits for it.
+
+**Limit** A server does not answer a leader of an earlier term, and a learner starts no election. So
+if a learner in a later term is added, and the leader needs it for a quorum, the cluster stalls. The
+feature `CheckQuorum` ends that stall.
 """
 
 from __future__ import annotations
