@@ -59,6 +59,7 @@ __all__ = [
     "RandomWalkViolationError",
     "SearchLimits",
     "SearchPausedError",
+    "TooManyGatesError",
 ]
 
 GRACE_S = 3.0
@@ -83,11 +84,17 @@ FEW_LEMMAS = 10
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SearchLimits:
     """About how many ``states`` are sampled in each instance, and the value of
-    ``time.monotonic()`` at which the search raises TimeoutError."""
+    ``time.monotonic()`` at which the search raises TimeoutError. An instance whose encoding needs
+    more than ``gates`` is not used."""
 
     states: int = 24_000
     deadline_s: float | None = None
     seed: int = 0
+    gates: float = math.inf
+
+
+class TooManyGatesError(Unsupported):
+    """The encoding of an instance is beyond the limit of the search."""
 
 
 class RandomWalkViolationError(Exception):
@@ -184,9 +191,7 @@ class LemmaSearch:
         """
         sizes = ", ".join(f"{name}={size}" for name, size in bounds.sizes.items())
         self.report(f"sampling states of {sizes or 'the protocol'}")
-        circuit = Circuit()
-        circuit.deadline_s = self.limits.deadline_s
-        instance = EncodedInstance(self.conditions, self.vocabulary, bounds, circuit, self.meter)
+        instance = self._encode_instance(bounds)
         simulator = BitParallelWalker(instance, self.limits.seed)
         walks = simulator.walk_from_initial_states(self._groups, WALK_LENGTH, instance.admissible)
         if not walks.samples.present:
@@ -204,6 +209,19 @@ class LemmaSearch:
             self._checkers[instance] = checker
         if self._stores:
             self._open_store(instance)
+
+    def _encode_instance(self, bounds: InstanceSizes) -> EncodedInstance:
+        def refuse_if_too_large() -> None:
+            if len(circuit) > self.limits.gates:
+                self.meter.release(circuit)
+                circuit.on_limit_check = None  # the cycle would keep its memory
+                raise TooManyGatesError("a small instance of the protocol is too large to encode")
+
+        circuit = Circuit()
+        circuit.deadline_s, circuit.on_limit_check = self.limits.deadline_s, refuse_if_too_large
+        instance = EncodedInstance(self.conditions, self.vocabulary, bounds, circuit, self.meter)
+        circuit.on_limit_check = None
+        return instance
 
     def is_refuted_by_instance(self, bounds: InstanceSizes) -> bool:
         """Return whether the claims fail on a further instance. Only then does the solver keep it,

@@ -25,6 +25,11 @@ class WorkMeter:
         self.charged = 0
         self.circuits: list[Circuit] = []
 
+    def release(self, circuit: Circuit) -> None:
+        """Keep the work of a circuit that is given up, but not its memory."""
+        self.circuits.remove(circuit)
+        self.charged += GATE * len(circuit)
+
     @property
     def spent(self) -> int:
         return self.charged + GATE * sum(map(len, self.circuits))

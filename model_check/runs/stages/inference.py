@@ -42,6 +42,7 @@ from ...induction.inference.search import (
     LemmaSearch,
     RandomWalkViolationError,
     SearchPausedError,
+    TooManyGatesError,
 )
 from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
@@ -70,6 +71,10 @@ NOT_FIRST_ORDER = "small instances are safe, but a proof for every size cannot b
 
 TURN = 15 * MILLION
 """The work after which a search for lemmas gives way to another; twice for the first."""
+
+GATES_OF_LOG = 3 * MILLION
+"""The largest instance of a variant of a replicated log, which takes about 2 GB. Raft needs a third
+of that on two nodes, and several times as much on three."""
 
 MAX_ROUNDS = 8
 SHOW_AFTER = 4 * MILLION
@@ -110,6 +115,8 @@ class Inference:
         self, conditions: VerificationConditions | None = None, seed: int = 0, **options: Any
     ) -> LemmaSearch:
         given, limits = self.subject.given, replace(self.subject.effort.limits, seed=seed)
+        if self.subject.is_variant_of_log:
+            limits = replace(limits, gates=GATES_OF_LOG)
         report = self.subject.status.report
         return LemmaSearch(
             conditions or given.conditions, given.optional, limits, report, **options
@@ -193,8 +200,12 @@ class Inference:
         first, *others = initial_instance_sizes(search.vocabulary.protocol)
         search.encode_and_sample_instance(first)
         for bounds in others:
-            with suppress(Unsupported):
+            try:
                 search.encode_and_sample_instance(bounds)
+            except TooManyGatesError:
+                raise  # even the first instance is then too large for a search to get anywhere
+            except Unsupported:
+                continue
         if not self.subject.start.proof.instances and search.walks:
             models = models_covering_actions(*list(search.walks.items())[-1])
             self.subject.start = replace(

@@ -44,11 +44,19 @@ def start_from_base(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
 def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     if GIVEN not in turn.earlier and not _is_quicker(subject):
         return Postponed("the given lemmas are quicker", GIVEN)
-    # With triggers on positions the second try is short, and some obligations always need it.
-    is_short = subject.start.proof.triggers == "positions"
-    if GIVEN in turn.earlier and AGAIN not in turn.earlier and is_short:
+    if GIVEN in turn.earlier and AGAIN not in turn.earlier and _awaits_second_try(subject):
         return Postponed("the given lemmas are quicker", AGAIN)
     return (yield from _apply_theorem(subject, turn, is_brief=False))
+
+
+def _awaits_second_try(subject: ProofSubject) -> bool:
+    """With triggers on positions the second try is short, and some obligations always need it. And
+    a base without an inferred proof may itself be outside the theorem, as an asynchronous disk is;
+    a failure of the theorem then says nothing about the variant."""
+    if subject.start.proof.triggers == "positions":
+        return True
+    base = subject.start.inherited
+    return base is not None and subject.is_variant_of_log and not companions_of(base.of).inferred
 
 
 def _is_quicker(subject: ProofSubject) -> bool:

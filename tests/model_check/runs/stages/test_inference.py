@@ -5,12 +5,14 @@ from unittest.mock import Mock
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.induction.inference.search import SearchLimits, TooManyGatesError
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.runs.plans.names import GIVEN
 from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.proving.proof_subject import QUERY_RESOURCES
 from ballotproof.model_check.runs.stages import inference
 from ballotproof.model_check.runs.stages.inference import NOT_FIRST_ORDER, Inference
+from ballotproof.spec.lang.errors import Unsupported
 
 from .scripted import (
     BUG,
@@ -230,3 +232,20 @@ def test_a_lemma_that_a_run_breaks_is_not_replaced_by_another(infer):
 def test_the_lemmas_of_an_open_search_are_kept_for_the_next(infer):
     infer({}, new_search({RUNS: [False], "lemmas": ["lemma"], "claims": {"lemma": "claim"}}))
     assert [*inference.LemmaCache().write.call_args.args[0]] == [("lemma", "claim")]
+
+
+@pytest.mark.parametrize("is_log", [True, False])
+def test_only_a_variant_of_a_log_has_a_limit_on_gates(is_log, monkeypatch):
+    stub(monkeypatch, inference, LemmaSearch=Mock())
+    subject = proof_subject({"is_variant_of_log": is_log, "effort.limits": SearchLimits()})
+    Inference(subject, {}).start_search()
+    assert (inference.LemmaSearch.call_args.args[2].gates == inference.GATES_OF_LOG) == is_log
+
+
+def test_too_many_gates_end_the_search_and_another_refusal_skips_the_instance(monkeypatch):
+    stub(monkeypatch, inference, initial_instance_sizes=[SMALL, LARGE])
+    answers = [None, Unsupported("too many choices"), None, TooManyGatesError("too large")]
+    search = new_search({"walks": {}, "encode_and_sample_instance.side_effect": answers})
+    Inference(proof_subject(), {}).sample_first_instances(search)
+    with pytest.raises(TooManyGatesError):
+        Inference(proof_subject(), {}).sample_first_instances(search)

@@ -333,6 +333,19 @@ def test_the_theorem_waits_for_lemmas_that_are_quicker(triggers, earlier, until)
     assert log_theorem.run(proof_subject({"start.proof.triggers": triggers}), turn).until == until
 
 
+@pytest.mark.usefixtures("theorem")
+@pytest.mark.parametrize("inferred", ["", "proof"])
+def test_the_theorem_waits_for_a_second_try_unless_it_is_known_to_fit_the_base(
+    inferred, monkeypatch
+):
+    """Otherwise a variant of `AsyncDisk` is told of a fact that its base breaks too."""
+    stub(monkeypatch, log_theorem, companions_of=Mock(inferred=inferred))
+    subject = proof_subject(VARIANT | {"is_variant_of_log": True, PROVE: [PROVED]})
+    outcome = log_theorem.run(subject, new_turn({GIVEN: Passed()}))
+    waiting = Postponed("the given lemmas are quicker", AGAIN)
+    assert outcome == (Concluded(PROVED) if inferred else waiting)
+
+
 @pytest.mark.parametrize("is_urgent", [True, False])
 def test_an_urgent_notice_of_another_argument_is_shown_at_once(is_urgent, theorem):
     theorem(explain_other_argument=("it has no log", is_urgent))

@@ -31,7 +31,7 @@ pytestmark = pytest.mark.critical
 NO_INSTANCE = {"start.proof.instances": []}, "the protocol has no instance"
 NOT_COMPILED = {"is_compiled": False, "NOT_CHEAP": "it is slow"}, "it is slow"
 NOT_GROWN = {"why_not_grown": "--no-grow"}, "--no-grow"
-SPECIFICATION = {"is_node_code": False}
+SPECIFICATION = {"is_node_code": False, "is_variant_of_log": False}
 CASES = [
     (base_record.run, {"is_variant_of_log": False}, "no variant of a replicated log"),
     (bug_search.before_proof, *NO_INSTANCE),
