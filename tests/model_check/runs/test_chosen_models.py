@@ -1,12 +1,13 @@
 """A file without MODELS gets instances that fit a budget, so its check always ends."""
 
+import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.runs.stages import progress
 from ballotproof.model_check.runs.variant_checks import chosen_models
 
-COUNTING = """from ballotproof import Cluster, Const, Node, Sort, constraint, invariant
+COUNTING = """from ballotproof import Cluster, Const, Node, Sort, action, constraint, invariant
 
 class Id(Sort, prefix="n"): ...
 
@@ -31,6 +32,19 @@ BOUND = """
     @constraint
     def few(self) -> bool:
         return all(self.nodes[n].count <= self.max_count for n in Id)
+"""
+SECOND_ROLE = """class Other(Sort): ...
+
+class Idle(Node[Other, int]):
+    def on_message(self, sender: Id, message: int) -> None: ...
+
+class Group(Cluster[Counter, Idle]):
+"""
+OWN_ACTION = """class Group(Cluster[Counter]):
+    @action
+    def lie(self, liar: Id, to: Id) -> None:
+        self.sent.add((liar, to, 1))
+
 """
 VARIANT = """from ballotproof.spec.nodes.raft import Raft
 PROGRESS = False
@@ -61,6 +75,21 @@ def check(tmp_path, name, text, *flags):
 def test_a_protocol_from_scratch_gets_sizes_and_bounds(tmp_path):
     code, out = check(tmp_path, "bounded", COUNTING + BOUND)
     assert (code, "holds for Id=3; max_count=2" in out) == (0, True), out
+
+
+@pytest.mark.parametrize(
+    ("name", "cluster", "flags", "sizes"),
+    [
+        ("roles", SECOND_ROLE, [], "Id=2, Other=2"),
+        ("one_given", SECOND_ROLE, ["--size", "Other=1"], "Id=2, Other=1"),
+        ("action", OWN_ACTION, [], "Id=3"),
+    ],
+    ids=["two roles", "one size is given", "an action"],
+)
+def test_so_does_one_that_could_have_a_traitor(name, cluster, flags, sizes, tmp_path):
+    text = COUNTING.replace("class Group(Cluster[Counter]):\n", cluster) + BOUND
+    code, out = check(tmp_path, name, text, "--no-grow", *flags)
+    assert (code, f"holds for {sizes}; max_count=2" in out) == (0, True), out
 
 
 def test_its_bug_can_be_replayed(tmp_path):
