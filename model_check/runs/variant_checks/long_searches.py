@@ -44,6 +44,8 @@ class LongSearchNotice:
     def __call__(self, so_far: SearchProgress) -> None:
         if not (self._is_given or so_far.notice) and self._budget.is_spent_by(so_far):
             is_long = so_far.work is not None or so_far.seconds >= LEAST_S
+            if so_far.waiting:  # a proof that precedes the search has work, but no seconds
+                is_long = (so_far.work or 0) >= LEAST_S * 1e6
             if is_long and estimate_remaining_states(so_far.levels, so_far.frontier) is None:
                 so_far, self._is_given = replace(so_far, notice=self._describe(so_far)), True
         self._report(so_far)

@@ -7,11 +7,14 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
+from ballotproof.model_check.backends.circuit import monotonicity
 from ballotproof.model_check.checking import forged_messages
 from ballotproof.model_check.checking.check import RuntimeErrorWithTrace, SearchOrder, check
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.explore.cpu_limit import CpuLimit
 from ballotproof.model_check.explore.search import Limits, StopReason
+from ballotproof.model_check.runs.budgets import OF_SPECIFICATION
+from ballotproof.model_check.runs.variant_checks.long_searches import LongSearchNotice
 from ballotproof.spec.lang import BagNetwork, Holds
 from ballotproof.spec.lang.errors import SpecError
 
@@ -222,3 +225,16 @@ def test_a_limit_on_cpu_time_ends_the_proof_of_monotonicity(monkeypatch):
         verdict = check(model, report=CpuLimit(0, seen.append))
     assert (verdict.why, verdict.evidence.states) == (StopReason.TIME, 0)
     assert [x.waiting for x in seen] == ["proving monotonicity"]
+
+
+@pytest.mark.parametrize(("weight", "notices"), [(1, 0), (10**8, 1)])
+def test_only_a_long_proof_of_monotonicity_is_called_too_large(weight, notices, monkeypatch):
+    monkeypatch.setattr(forged_messages, "WORK_PER_REPORT", 1)
+    monkeypatch.setattr(monotonicity, "WORK_PER_PROPAGATION", weight)
+    seen = []
+    with poll() as (model,):
+        assert is_reduced(
+            check(model, report=LongSearchNotice(model, seen.append, OF_SPECIFICATION))
+        )
+    assert any(x.waiting for x in seen)
+    assert sum("too large to finish" in x.notice for x in seen) == notices
