@@ -72,9 +72,10 @@ NOT_FIRST_ORDER = "small instances are safe, but a proof for every size cannot b
 TURN = 15 * MILLION
 """The work after which a search for lemmas gives way to another; twice for the first."""
 
-GATES_OF_LOG = 3 * MILLION
-"""The largest instance of a variant of a replicated log, which takes about 2 GB. Raft needs a third
-of that on two nodes, and several times as much on three."""
+GATES_OF_LOG = 1_500_000
+"""The largest instance of a variant of a replicated log. Each solver takes memory, and each query
+time, in proportion to the whole circuit. Raft with a feature has 2.5 million gates on three nodes;
+its search then fills over 8 GB, and does not finish its first step in ten minutes."""
 
 MAX_ROUNDS = 8
 SHOW_AFTER = 4 * MILLION
