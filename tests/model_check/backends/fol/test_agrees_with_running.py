@@ -71,6 +71,8 @@ WITHOUT_FORM = {
     "broken.smr_unnumbered_commit_notice": "a loop that reads",
     "raft.ongaro": "Bag",
     "nodes.abd": "tries every order",
+    "nodes.features.lease_reads": "tries every order",
+    "nodes.features.read_index": "tries every order",
 }
 """Specifications with a part that the encoding refuses, and what it says."""
 
@@ -95,15 +97,23 @@ TOO_LARGE = (
 )
 """Proofs with too many variables to try all values. ``prove`` validates their formulas itself."""
 
+TOO_MANY_INTS = ("nodes.raft", "nodes.lease", "nodes.features.snapshot_chunks")
+"""Node code whose messages or clocks have too many ints to try all values."""
+
+NESTED_MESSAGES = (
+    "nodes.multi_paxos",
+    "nodes.features.joint_consensus",
+    "nodes.features.pipelining",
+)
+"""Node code whose messages contain a dict, a set or a sequence, which a structure cannot hold."""
+
 
 def models() -> list[FoundModel]:
-    """One quick model of each protocol, proofs included: they have ghosts. The messages of Raft's
-    node code have too many ints to try all values, and so have the clocks of a lease. The
-    structure cannot hold the promises of `nodes.multi_paxos`, which contain a dict."""
+    """One quick model of each protocol, proofs included: they have ghosts."""
     chosen: dict[type, FoundModel] = {}
     for f in (x for x in shipped_models() if not x.module.endswith(".progress")):  # no new steps
-        is_large = f.module.startswith(("nodes.raft", "nodes.lease", "nodes.multi_paxos"))
-        if f.model.network is None and not f.model.slow and not is_large:
+        is_left_out = f.module.startswith(TOO_MANY_INTS + NESTED_MESSAGES)
+        if f.model.network is None and not f.model.slow and not is_left_out:
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():
         for m in () if p.module in TOO_LARGE else p.proof.instances:
@@ -112,7 +122,13 @@ def models() -> list[FoundModel]:
     return list(chosen.values())
 
 
-SLOW = ("proofs.raft.replication", "proofs.raft.history", "proofs.raft.live", "broken.")
+SLOW = (
+    "proofs.raft.replication",
+    "proofs.raft.history",
+    "proofs.raft.live",
+    "nodes.features.",
+    "broken.",
+)
 """Instances with many elements, since formulas are evaluated by trying all; and variants that
 differ from a shipped protocol by a line."""
 
