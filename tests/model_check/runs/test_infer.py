@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import os
 import re
 import shutil
 import signal
@@ -600,8 +601,9 @@ def test_written_proofs_pass_strict_type_checking(tmp_path: Path) -> None:
             assert prove(target, "--auto", "--write", files[-1]).exit_code == 0
             assert prove(files[-1]).exit_code == 0
     command = [sys.executable, "-m", "mypy", "--strict", "--follow-imports=silent", *files]
+    env = {**os.environ, "MYPYPATH": str(TRIALS)}  # two proofs import their protocol from there
     run = subprocess.run(
-        command, cwd=VARIANTS.parents[1], capture_output=True, text=True, check=False
+        command, cwd=VARIANTS.parents[1], env=env, capture_output=True, text=True, check=False
     )
     assert run.returncode == 0, run.stdout
 
