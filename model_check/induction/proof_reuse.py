@@ -302,12 +302,12 @@ class _TimeLimitedProver(Prover):
         return results
 
     def strategies(
-        self, cell: ProofObligation, among: Sequence[str] | None = None
+        self, obligation: ProofObligation, among: Sequence[str] | None = None
     ) -> Iterator[ProofStrategy]:
-        ladder = super().strategies(cell, among)
+        ladder = super().strategies(obligation, among)
         for strategy in ladder if among else islice(ladder, self.ladder.start, self.ladder.stop):
             if time.process_time() > self.until_s:
                 if self.ladder.stop is not None:
-                    self.cut_short.add(cell.name)
+                    self.cut_short.add(obligation.name)
                 return
             yield strategy

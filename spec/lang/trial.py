@@ -24,21 +24,26 @@ class Trial(Protocol):
     @property
     def nodes(self) -> Mapping[Any, Any]:
         """The nodes that are up, by their names. A promise only reads them."""
+        ...
 
     @property
     def sent(self) -> Sequence[tuple[Any, Any, Any]]:
         """The sender, the recipient and the content of each message so far."""
+        ...
 
     def pick(self, options: Iterable[T]) -> T:
         """Choose at random. **Errors** CannotTry if there is no option."""
+        ...
 
     def requests(self, node: Any, kind: type[T]) -> list[T]:
         """Return the requests of a class that clients may send to a node."""
+        ...
 
     def request(self, node: Any, request: Any) -> None: ...
 
     def has_replied(self, node: Any) -> bool:
         """Whether a node has replied since its latest request."""
+        ...
 
     def restart(self, node: Any) -> None: ...
 
@@ -51,6 +56,7 @@ class Trial(Protocol):
         self, is_met: Callable[[], object], ms: int, retry: Callable[[], None] | None = None
     ) -> bool:
         """Return whether something is true within this time. ``retry`` is called now and then."""
+        ...
 
     def expect(self, holds: object, otherwise: str) -> None:
         """End the trial as a failure unless something holds. The text says what has happened."""

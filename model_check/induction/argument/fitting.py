@@ -108,7 +108,9 @@ def _integers_in(codec: Codec, sort: ir.Sort, value: Value) -> Iterator[int]:
     match sort:
         case ir.IntSort():
             yield value
-        case ir.OptionSort() if value is not None:
+        case _ if value is None:
+            pass
+        case ir.OptionSort():
             parts = [(sort.of, value)]
         case ir.RecordSort() | ir.UnionSort():
             parts = [*zip(dict(codec.records[value[0]].fields).values(), value[1:], strict=True)]

@@ -80,7 +80,7 @@ def list_properties_of_bases(protocols: Sequence[type[Any]]) -> Items:
 
 def _list_variants(protocol: type[Any]) -> Iterator[tuple[type[Any], type[Any]]]:
     for role in filter(is_users, roles_of(protocol)):
-        bases = [*filter(is_node_class, role.__bases__)]
+        bases: list[type[Any]] = [x for x in role.__bases__ if is_node_class(x)]
         if len(bases) == 1 and bases[0] is not Node:
             yield role, bases[0]
 
