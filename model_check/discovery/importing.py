@@ -168,10 +168,15 @@ def _find_package_of_copy(text: bytes) -> str | None:
     if not (levels := [dots for dots, module, _ in relative if module == "lang"]):
         return None
     root = Path(next(iter(importlib.import_module(SPEC).__path__)))
-    siblings = [module or name for dots, module, name in relative if dots == "."]
-    folders = (x.parent for x in sorted(root.glob("*/__init__.py")))
-    fitting = (x for x in folders if all((x / f"{name}.py").is_file() for name in siblings))
-    return SPEC if levels[0] == "." else next((f"{SPEC}.{x.name}" for x in fitting), None)
+    depth = len(levels[0]) - 1
+    neighbours = [
+        "../" * (len(dots) - 1) + f"{module or name}.py"
+        for dots, module, name in relative
+        if len(dots) <= depth
+    ]
+    folders = (x.parent for x in sorted(root.glob("*/" * depth + "__init__.py")))
+    fitting = (x for x in folders if all((x / file).is_file() for file in neighbours))
+    return next((".".join([SPEC, *x.relative_to(root).parts]) for x in fitting), None)
 
 
 _CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.", "ballotproof.impl.refine.")

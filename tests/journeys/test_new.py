@@ -56,6 +56,13 @@ def test_a_copy_leaves_its_helper_classes_out(base, tmp_path):
     assert [x.model.name for x in found] == [x.name for x in module.MODELS]
 
 
+def test_a_copy_of_a_feature_is_a_protocol_of_its_own(tmp_path):
+    module, file = copy_of("nodes.features.pre_vote", tmp_path)
+    found = [x.model for x in find_models(str(file))]
+    assert [x.name for x in found] == [x.name for x in module.MODELS]
+    assert {x.protocol.__module__ for x in found} == {file.stem}
+
+
 @pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("base", CORRECT)
