@@ -83,18 +83,18 @@ class LemmaSubsetUnsatCores(OnDemand):
     def finite(self) -> FiniteInstance | None:
         return self._whole.finite()
 
-    def core(self, obligation: ProofObligation) -> tuple[str, ...] | None:
+    def core(self, cell: ProofObligation) -> tuple[str, ...] | None:
         """Return the unsat core. **Errors** NotInductive when the obligation fails on the
         instance."""
         finite = self.finite()
-        if finite is None or obligation.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
+        if finite is None or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
-        if obligation.property_name in self.conditions.premises:
+        if cell.property_name in self.conditions.premises:
             return None
         names = tuple(self.conditions.invariants_by_name)
-        match finite.check_obligation(obligation, names):
+        match finite.check_obligation(cell, names):
             case ObligationStatus.HOLDS:
-                found = finite.unsat_core(obligation, names)
+                found = finite.unsat_core(cell, names)
                 return tuple(x for x in names if x in found)
             case ObligationStatus.FAILS:
                 raise NotInductive(f"false of the instance `{finite.model.name}`")

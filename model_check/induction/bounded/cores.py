@@ -54,38 +54,35 @@ class OnDemand:
         self._finite: FiniteInstance | None = None
         self._impossible = not conditions.proof.instances
 
-    def core(self, obligation: ProofObligation) -> tuple[str, ...] | None:
+    def core(self, cell: ProofObligation) -> tuple[str, ...] | None:
         """Return the lemmas that suffice for an obligation; None if they cannot be determined.
 
         **Errors** NotInductive when the obligation fails on the instance.
         """
-        if self._impossible or obligation.part in (
-            ObligationKind.INITIATION,
-            ObligationKind.IMPLIED,
-        ):
+        if self._impossible or cell.part in (ObligationKind.INITIATION, ObligationKind.IMPLIED):
             return None
-        if obligation.property_name in self.conditions.premises:
+        if cell.property_name in self.conditions.premises:
             return None
-        name = self._cache_key(obligation)
+        name = self._cache_key(cell)
         if (found := self._store.get(name)) is not None:
             return found
         finite = self.finite()
         if finite is None:
             return None
         try:
-            status = finite.check_obligation(obligation)
+            status = finite.check_obligation(cell)
         except Unsupported:  # an action is too large to encode; the prover needs no core
             self._finite, self._impossible = None, True
             return None
         match status:
             case ObligationStatus.HOLDS:
-                made = _minimise_core(finite, obligation, finite.unsat_core(obligation))
+                made = _minimise_core(finite, cell, finite.unsat_core(cell))
                 self._store.put(name, made)
                 return made
             case ObligationStatus.FAILS:
                 raise NotInductive(
                     f"{NOT_INDUCTIVE} in the instance `{finite.model.name}`; "
-                    f"`prove --bounded --cell {obligation.name}` shows the step"
+                    f"`prove --bounded --cell {cell.name}` shows the step"
                 )
             case _:
                 return None
