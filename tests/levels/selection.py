@@ -17,6 +17,8 @@ TRUSTED = tuple(
     )
 )
 """The tests of the code on which a verdict rests."""
+WHOLE_IN_QUICK = ("tests/compatibility/test_names.py::test_every_public_name_is_there",)
+"""A renamed argument breaks the programs of one release, and so fails only one case."""
 WHOLE_IN_CI = ("tests/compatibility/", "tests/soundness/")
 
 TRUSTED_S, OTHER_S = 0.35, 0.08
@@ -70,7 +72,8 @@ def choose_quick(cases):
         return TRUSTED_S if case.nodeid.startswith(TRUSTED) else OTHER_S
 
     fitting = fit_each_test(cases, limit_of, lambda x: x.is_random or x.is_critical)
-    return fitting | fit_tables(cases, ROW_S) | {x for x in cases if x.is_new}
+    whole = {x for x in cases if x.is_new or x.nodeid.startswith(WHOLE_IN_QUICK)}
+    return fitting | fit_tables(cases, ROW_S) | whole
 
 
 def choose_for_ci(cases):
