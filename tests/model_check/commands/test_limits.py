@@ -72,10 +72,19 @@ def test_ci_writes_its_reports():
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_an_endless_handler_is_named():
-    with start("check loops.py --time 5") as process:
+    with start("check counts.py --time 5") as process:
         said = process.stdout.read()
-    assert "loops.py:8: on_request() had not returned" in said
+    assert "counts.py:8: on_request() had not returned" in said
     assert "never enabled" not in said
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_an_endless_while_is_named_without_a_time_limit(capfd):
+    with start("check loops.py") as process:
+        assert not process.stdout.read()
+    assert process.returncode == 65
+    assert "loops.py:8:15: error[BP521]" in capfd.readouterr().err
 
 
 @pytest.mark.parametrize(("name", "code"), [("SIGINT", 130), ("SIGTERM", -15), ("SIGKILL", -9)])

@@ -6,6 +6,7 @@ object uses nothing of ours: it undoes a step by running its history again, and 
 
 import asyncio
 import copy
+import sys
 from dataclasses import is_dataclass
 from random import Random
 
@@ -216,6 +217,7 @@ async def compare(seed, folder, generate=generate):
             for given, outputs in steps:
                 assert await tables.step(*given) == outputs, (seed, "tables")
             validation.validate_tables(graph)
+    del sys.modules[code.cls.__module__]  # defining a node class scans all modules of users
     return isinstance(hosted.host.fields, ObjectFields)
 
 
