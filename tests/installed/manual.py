@@ -37,6 +37,7 @@ SLOW = (
 SLOW_PAGES = {"case_study", "features", "nodes", "operate"}
 
 EXIT_CODES = {
+    "ballotproof check broken.features.": {12},
     "ballotproof check my_raft.py": {12},
     "ballotproof replay bug.itf.json": {12},
     "ballotproof sweep my_raft.py": {12},
