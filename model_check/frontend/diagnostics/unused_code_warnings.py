@@ -41,6 +41,7 @@ from ...explore.system import UnusedCodeWarning
 from ..analysis.shared_mutation import suggest_copy
 from ..read import find_cross_step_aliases, refinement_targets
 from .idle_node_code import warn_of_idle_node_code
+from .ignored_neighbours import warn_of_ignored_neighbours
 from .impossible_comparisons import warn_of_impossible_comparisons
 from .node_code_warnings import warn_of_node_code
 from .unchecked_code_warnings import (
@@ -113,6 +114,7 @@ def warn_of_unused_parts(protocol: type[Protocol]) -> tuple[UnusedCodeWarning, .
             *warn_of_impossible_comparisons(protocol),
             *warn_of_node_code(protocol),
             *warn_of_idle_node_code(protocol),
+            *warn_of_ignored_neighbours(protocol),
         )
     return _found[protocol]
 
