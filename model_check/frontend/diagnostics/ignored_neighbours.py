@@ -1,12 +1,13 @@
 """Warn if a copy of a shipped file imports a shipped module in place of the user's edit of it.
 
 A copy lies in no package, so ``discovery.importing`` resolves its relative imports in the shipped
-package that it came from. A file of the same name beside the copy is then never read.
+package that it came from. The user's copy of an imported file, its *neighbour*, is then never read.
 """
 
 from __future__ import annotations
 
 import ast
+import re
 import sys
 from collections.abc import Iterator
 from importlib.util import resolve_name
@@ -23,9 +24,16 @@ from ...explore.system import UnusedCodeWarning
 __all__ = ["warn_of_ignored_neighbours"]
 
 
-def warn_of_ignored_neighbours(protocol: type[Protocol]) -> Iterator[UnusedCodeWarning]:
-    classes = (x for cls in (protocol, *roles_of(protocol)) for x in cls.__mro__)
-    homes = filter(None, (sys.modules.get(x.__module__) for x in classes))
+def warn_of_ignored_neighbours(
+    protocol: type[Protocol], file_of_model: str | None = None
+) -> Iterator[UnusedCodeWarning]:
+    names = {x.__module__ for cls in (protocol, *roles_of(protocol)) for x in cls.__mro__}
+    homes = [
+        module
+        for name, module in [*sys.modules.items()]
+        if type(module) is ModuleType and is_user_module(module)
+        if name in names or module.__file__ == file_of_model
+    ]
     modules = dict.fromkeys(x for home in homes for x in imported_modules(home))
     waiting = [(Path(str(x.__file__)), str(x.__package__)) for x in modules if _is_copy(x)]
     seen: set[Path] = set()
@@ -34,7 +42,7 @@ def warn_of_ignored_neighbours(protocol: type[Protocol]) -> Iterator[UnusedCodeW
             if neighbour in seen:
                 continue
             seen.add(neighbour)
-            if ast.dump(tree_of(str(neighbour))) == ast.dump(tree_of(str(shipped.__file__))):
+            if _has_same_code(neighbour, Path(str(shipped.__file__))):
                 waiting.append((neighbour, str(shipped.__package__)))
             else:
                 yield UnusedCodeWarning(
@@ -52,13 +60,37 @@ def _is_copy(module: ModuleType) -> bool:
 
 
 def _list_neighbours(file: Path, package: str) -> Iterator[tuple[ast.stmt, Path, ModuleType]]:
-    """Yield each relative import that names a file of the user's, that file, and the shipped
-    module that is imported."""
+    """Yield each relative import that has a neighbour, that file, and the module that is imported.
+
+    A neighbour lies where the import points, or in the same folder. It has the module's name, and
+    defines one of its classes or functions.
+    """
     for statement in tree_of(str(file)).body:
-        if isinstance(statement, ast.ImportFrom) and 0 < statement.level <= len(file.parents):
-            names = [statement.module] if statement.module else [x.name for x in statement.names]
-            for name in names:
-                neighbour = file.parents[statement.level - 1] / f"{name.replace('.', '/')}.py"
-                shipped = sys.modules.get(resolve_name("." * statement.level + name, package))
-                if shipped is not None and neighbour != file and neighbour.is_file():
+        if not isinstance(statement, ast.ImportFrom) or not statement.level:
+            continue
+        for name in [statement.module] if statement.module else [x.name for x in statement.names]:
+            shipped = sys.modules.get(resolve_name("." * statement.level + name, package))
+            if shipped is None:
+                continue
+            defined = _read_defined_names(Path(str(shipped.__file__)))
+            path = Path(f"{name.replace('.', '/')}.py")
+            above = file.parents[min(statement.level, len(file.parents)) - 1]
+            for neighbour in (above / path, file.with_name(path.name)):
+                if neighbour != file and defined & _read_defined_names(neighbour):
                     yield statement, neighbour, shipped
+
+
+def _read_defined_names(file: Path) -> set[bytes]:
+    """The file need not be valid Python. Without its null bytes, UTF-16 is read too."""
+    try:
+        text = file.read_bytes() if file.is_file() else b""
+    except OSError:
+        return set()
+    return set(re.findall(rb"(?m)^(?:class|def) (\w+)", text.replace(b"\0", b"")))
+
+
+def _has_same_code(one: Path, other: Path) -> bool:
+    try:
+        return ast.dump(tree_of(str(one))) == ast.dump(tree_of(str(other)))
+    except (ValueError, LookupError, RecursionError):  # null bytes, an encoding, a huge expression
+        return False

@@ -67,6 +67,8 @@ def warn_of_unused_code(model: Model) -> Iterator[UnusedCodeWarning]:
     yield from warn_of_cross_step_aliases(model)
     if model.span is not None:
         yield from warn_of_unlisted_models(model.span.file)
+        ignored = warn_of_ignored_neighbours(model.protocol, model.span.file)
+        yield from (x for x in ignored if x not in warn_of_unused_parts(model.protocol))
     yield from warn_of_unchecked_variants(model)
     sorts = sorts_of(model.protocol)
     for argument, given in (("sizes", model.sizes), ("quorums", model.quorums)):

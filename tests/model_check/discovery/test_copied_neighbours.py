@@ -5,6 +5,8 @@ from importlib import import_module
 
 import pytest
 
+from ballotproof.spec import voting
+
 from ...docs.command import run, run_here
 
 WARNING = "transaction_commit.py is not checked here"
@@ -37,6 +39,44 @@ def folder(tmp_path):
 def test_an_edited_neighbour_fails_a_strict_check(folder):
     break_the_neighbour(folder)
     code, said = run_here(CHECK, folder)
+    assert (code, said.count(WARNING)) == (15, 1), said
+
+
+@pytest.mark.parametrize(
+    "start",
+    [b"\0", b"# coding: rot13\n", b"x = " + b"1 + " * 1500 + b"1\n", b"(\n"],
+    ids=["null byte", "encoding", "deep", "syntax"],
+)
+def test_a_neighbour_that_cannot_be_parsed_is_edited(folder, start):
+    file = folder / "transaction_commit.py"
+    file.write_bytes(start + file.read_bytes())
+    code, said = run_here(CHECK, folder)
+    assert (code, WARNING in said) == (15, True), said
+
+
+def test_an_unrelated_file_of_that_name_is_no_neighbour(folder):
+    for name in ("lang", "transaction_commit"):
+        (folder / f"{name}.py").write_text("def greet(): ...\n", "utf-8")
+    code, said = run_here(CHECK, folder)
+    assert (code, "is not checked here" in said) == (0, False), said
+
+
+def test_a_neighbour_from_another_shipped_folder_is_named(tmp_path):
+    copy(tmp_path, "paxos", "single_decree")
+    (tmp_path / "voting.py").write_text(f"{inspect.getsource(voting)}\nEDITED = 1\n", "utf-8")
+    _, said = run_here(["check", "single_decree.py", "--max-states=5", "--no-grow"], tmp_path)
+    assert "voting.py is not checked here" in said
+
+
+def test_a_file_with_only_models_has_the_warning(folder):
+    break_the_neighbour(folder)
+    (folder / "mine.py").write_text(
+        "from ..lang import Model\n"
+        "from .transaction_commit import ResourceManager, TransactionCommit\n"
+        'MODELS = [Model(name="m", protocol=TransactionCommit, sizes={ResourceManager: 2})]\n',
+        "utf-8",
+    )
+    code, said = run_here(["check", "mine.py", "--no-grow", "--strict"], folder)
     assert (code, WARNING in said) == (15, True), said
 
 
