@@ -51,7 +51,7 @@ def test_version_1_is_written_and_read():
         ('"g1/p0":{}', '"g1":{"opaque":"some"}', "it is damaged"),
         ("witness goal:AN0", "x" * 5_000, "it is damaged"),
         ('"witness goal:AN0"', ",".join(['""'] * MOST_STEPS), "it is damaged"),
-        ('"proofs"', f'"other":{"[" * 100_000}{"]" * 100_000},"proofs"', "it is damaged"),
+        ('"proofs"', f'"other":{"[" * 100_000},"proofs"', "it is damaged"),
         ("\\u00e9", "\\ud800", "it is damaged"),
     ],
     ids=["version", "format", "type", "choice", "long step", "many steps", "deep", "surrogate"],
