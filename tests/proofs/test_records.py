@@ -1,6 +1,8 @@
 """The lock files of the shipped proofs and of the gallery suffice without a search."""
 
 import shutil
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -37,14 +39,22 @@ def test_the_bases_and_the_cores_have_records():
         for x in (*SHIPPED, *GALLERY)
     ],
 )
-def test_a_record_is_up_to_date(target, monkeypatch):
-    monkeypatch.chdir(ROOT)
+def test_a_record_is_up_to_date(target):
+    """Each has a process, like the command that writes it. Python's cache of generic types takes
+    `Set[B | A]` for an earlier `Set[A | B]`, and a record depends on that order."""
+    command = [sys.executable, "-m", "tests.proofs.test_records", target]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert (done.returncode, "replayed" in done.stdout) == (0, True), done.stderr
+
+
+def replay_records(target):
     advice = f"renew the record with `ballotproof prove {target} --all --lock`"
     for proof in (x.proof for x in find_proofs(target)):
         assert read_own_record(proof), f"{find_lock_file(proof)} lacks {proof.name}; {advice}"
         result = prove(proof, ProverSettings(), cache=False, locks=True)
         assert not result.unproved
         assert not result.is_lock_stale, advice
+        print("replayed", proof.name)
 
 
 @pytest.mark.slow
@@ -57,3 +67,7 @@ def test_minimmit_is_proved_from_its_record_with_five_seeds(tmp_path):
     result = prove(found.proof, ProverSettings(seeds=4), cache=False, locks=True)
     assert (result.code, result.is_lock_stale) == (0, False)
     assert {x.stable for x in result.results.values()} == {None, (4, 4)}
+
+
+if __name__ == "__main__":
+    replay_records(sys.argv[1])
