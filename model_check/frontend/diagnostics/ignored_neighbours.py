@@ -12,13 +12,13 @@ import sys
 from collections.abc import Iterator
 from importlib.util import resolve_name
 from pathlib import Path
-from types import ModuleType
+from types import FunctionType, ModuleType
 
 from ....spec.lang.errors import shown_path
 from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.life_cycle import is_user_module
 from ....spec.lang.protocol import Protocol
 from ....spec.lang.source import span_in, tree_of
-from ...discovery.import_effects import imported_modules, is_user_module
 from ...explore.system import UnusedCodeWarning
 
 __all__ = ["warn_of_ignored_neighbours"]
@@ -27,15 +27,8 @@ __all__ = ["warn_of_ignored_neighbours"]
 def warn_of_ignored_neighbours(
     protocol: type[Protocol], file_of_model: str | None = None
 ) -> Iterator[UnusedCodeWarning]:
-    names = {x.__module__ for cls in (protocol, *roles_of(protocol)) for x in cls.__mro__}
-    homes = [
-        module
-        for name, module in [*sys.modules.items()]
-        if type(module) is ModuleType and is_user_module(module)
-        if name in names or module.__file__ == file_of_model
-    ]
-    modules = dict.fromkeys(x for home in homes for x in imported_modules(home))
-    waiting = [(Path(str(x.__file__)), str(x.__package__)) for x in modules if _is_copy(x)]
+    copies = filter(_is_copy, _list_used_modules(protocol, file_of_model))
+    waiting = [(Path(str(x.__file__)), str(x.__package__)) for x in copies]
     seen: set[Path] = set()
     for file, package in waiting:  # grows: an unedited neighbour may import an edited one
         for statement, neighbour, shipped in _list_neighbours(file, package):
@@ -55,8 +48,31 @@ def warn_of_ignored_neighbours(
                 )
 
 
+def _list_used_modules(protocol: type[Protocol], file_of_model: str | None) -> list[ModuleType]:
+    """Return the user's modules that define the protocol or the model, and those whose classes
+    and functions they import."""
+    own = {
+        name: module
+        for name, module in [*sys.modules.items()]
+        if type(module) is ModuleType and is_user_module(name)
+    }
+    names = [x.__module__ for cls in (protocol, *roles_of(protocol)) for x in cls.__mro__]
+    names += [k for k, x in own.items() if vars(x).get("__file__", "") == file_of_model]
+    used: dict[str, ModuleType] = {}
+    for name in names:  # grows while it is read
+        if name in own and name not in used:
+            used[name] = own[name]
+            for value in [*vars(own[name]).values()]:
+                if type(value) is ModuleType:
+                    names.append(value.__name__)
+                elif issubclass(type(value), type | FunctionType):
+                    names.append(str(getattr(value, "__module__", "")))
+    return [*used.values()]
+
+
 def _is_copy(module: ModuleType) -> bool:
-    return is_user_module(module) and module.__spec__ is None and bool(module.__package__)
+    is_in_our_package = (module.__package__ or "").startswith("ballotproof.spec")
+    return is_in_our_package and module.__spec__ is None and "__file__" in vars(module)
 
 
 def _list_neighbours(file: Path, package: str) -> Iterator[tuple[ast.stmt, Path, ModuleType]]:

@@ -80,6 +80,18 @@ def test_a_file_with_only_models_has_the_warning(folder):
     assert (code, WARNING in said) == (15, True), said
 
 
+def test_a_file_that_imports_the_copy_has_the_warning(folder):
+    break_the_neighbour(folder)
+    (folder / "mine.py").write_text(
+        "from ballotproof import Model\n"
+        "from two_phase import ResourceManager, TwoPhase\n"
+        'MODELS = [Model(name="m", protocol=TwoPhase, sizes={ResourceManager: 2})]\n',
+        "utf-8",
+    )
+    code, said = run_here(["check", "mine.py", "--no-grow", "--strict"], folder)
+    assert (code, said.count(WARNING)) == (15, 1), said
+
+
 def test_the_advice_finds_the_bug_of_the_neighbour(folder):
     break_the_neighbour(folder)
     replace(folder / "two_phase.py", "from .transaction_commit", "from transaction_commit")
