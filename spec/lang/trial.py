@@ -6,7 +6,7 @@ for every variant: after a random past of faults, and once the cluster has caugh
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from inspect import getdoc
 from typing import Any, Protocol, TypeVar
 
@@ -26,6 +26,11 @@ class Trial(Protocol):
     @property
     def nodes(self) -> Mapping[Any, Any]:
         """The nodes that are up, by their names. A promise only reads them."""
+        ...
+
+    @property
+    def members(self) -> Collection[Any]:
+        """The names of those that must catch up. A variant may stop serving a removed server."""
         ...
 
     @property

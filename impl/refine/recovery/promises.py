@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from random import Random
 from typing import Any, TypeVar
 
@@ -50,6 +50,10 @@ class ClusterTrial:
     def nodes(self) -> Mapping[Any, Any]:
         cluster = self._cluster
         return {self._ids[n]: cluster.servers[n] for n in sorted(cluster.up & cluster.of_base)}
+
+    @property
+    def members(self) -> Collection[Any]:
+        return [self._ids[n] for n in sorted(self._cluster.list_members())]
 
     @property
     def sent(self) -> Sequence[tuple[Any, Any, Any]]:

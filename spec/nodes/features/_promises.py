@@ -347,12 +347,10 @@ def applied_everywhere(trial: Trial) -> None:
     restarted = trial.pick([[], [s], [*trial.nodes]])
     for server in restarted:
         trial.restart(server)
-    has_all = trial.wait_for(
-        lambda: all(x.commit_index >= index for x in trial.nodes.values()), PATIENCE
-    )
-    lacking = [x for x, node in trial.nodes.items() if node.commit_index < index]
+    trial.wait_for(lambda: all(x.commit_index >= index for x in trial.nodes.values()), PATIENCE)
+    lacking = [s for s, x in trial.nodes.items() if x.commit_index < index and s in trial.members]
     happened = f"{s} applied entry {index}, {_name(restarted)} restarted"
-    trial.expect(has_all, f"{happened}, and it is never applied at {_name(lacking)}")
+    trial.expect(not lacking, f"{happened}, and it is never applied at {_name(lacking)}")
 
 
 def leader_reads_locally(trial: Trial) -> None:
@@ -429,7 +427,7 @@ def follower_gets_snapshot(trial: Trial) -> None:
         known = max((x.commit_index for x in nodes if x.role == Role.LEADER), default=index)
         return len(node.log) >= index and node.commit_index >= min(index, known)
 
-    has_it = trial.wait_for(has_caught_up, PATIENCE)
+    has_it = trial.wait_for(has_caught_up, PATIENCE) or other not in trial.members
     trial.expect(has_it, f"{other} never gets the snapshot at index {index}")
 
 

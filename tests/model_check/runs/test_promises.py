@@ -378,6 +378,7 @@ FORGETS_REMOVED = """class Mine(RaftMembers):
         pytest.param(RARE_TASK, 0.2, 0, id="rare task"),
         pytest.param(ONLY_VOTERS, 1, 2, id="disruptive server"),
         pytest.param(FORGETS_REMOVED, 0.3, 0, id="no learners"),
+        pytest.param(FORGETS_REMOVED.replace("(Raft", "(AsyncApply, Raft"), 0.5, 0, id="applied"),
         pytest.param(READ_REPLICA, 0.3, 0, id="read replica"),
         pytest.param(READ_REPLICA + IGNORES_REMOVED, 0.3, 0, id="removed for good"),
     ],
