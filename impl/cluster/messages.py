@@ -42,8 +42,7 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     disk has reached (:mod:`.stale_disk_detection`). ``histories`` is sent first on each connection,
     and then once per election timeout (:mod:`.divergence`). ``attachment`` is for the node's
     :class:`~.node.PulseListener`; a pulse that ``is_extra`` is sent only for that. Any other
-    announces the sender's ``election_ms`` (:mod:`.lease_guard`); earlier versions do not. It also
-    shows the sender's :mod:`.roster`.
+    announces the sender's ``election_ms`` (:mod:`.lease_guard`), and shows its :mod:`.roster`.
     """
 
     traffic: dict[bytes, int]

@@ -76,7 +76,6 @@ _WRAPPERS: dict[type, str] = {
 """The containers that keep their contents in one attribute."""
 _WRAPPER_TAGS = {kind.__name__: kind for kind in _WRAPPERS}
 _MUTABLE = frozenset({list, deque, set, bytearray, *_MAPPINGS, *_WRAPPERS}) - {UserString}
-_NOT_IN_LEGACY_FORMAT = frozenset({complex, time, *_WRAPPERS})
 
 
 def _encode_time(x: datetime | time) -> list[Any]:
@@ -130,23 +129,20 @@ class Format(Struct, frozen=True):
     """How to encode values so that every member of a cluster can decode them.
 
     ``omitted`` maps a record class's name to the fields that some member lacks, and "" to such
-    attributes. They are left out while they have their default values. The ``legacy`` format is
-    that of releases that announce no version: it has members by value, and fields unsorted.
+    attributes. They are left out while they have their default values.
     """
 
     omitted: dict[str, frozenset[str]] = {}
-    legacy: bool = False
 
 
 FULL = Format()
 
 
 class EncodedAttribute(Struct, frozen=True, array_like=True):
-    """An attribute of the state. In the legacy format, ``layout`` lists the record classes in it
-    with their fields.
+    """An attribute of the state. ``layout`` is unused, but stored snapshots have it.
 
     Containers find a NaN only by identity. An attribute with one is therefore restored from
-    ``exact``, which says which NaNs are one object. Digests and earlier releases ignore it.
+    ``exact``, which says which NaNs are one object. Digests ignore it.
     """
 
     data: bytes
@@ -279,8 +275,8 @@ class Codec:
             issubclass(x, Struct) and hasattr(x, "__post_init__") for x in self.classes.values()
         )
         """Whether decoding may run the user's validation, and so refuse what was encoded."""
-        self.gained_fields: dict[str, frozenset[str]] = {}
-        """For each record class, the fields that some decoded value lacked."""
+        self.gained_fields: set[tuple[str, str]] = set()
+        """The fields that some decoded record lacked, and whose defaults were found to be fixed."""
 
     def encode(self, value: object, form: Format = FULL) -> bytes:
         """Encode a value. **Errors** EncodingError."""
@@ -360,19 +356,8 @@ class ValueEncoder:
                 if self.fast and isinstance(error, OverflowError):
                     raise
                 raise EncodingError(f"attribute {name}: {error}") from None
-            found[name] = EncodedAttribute(
-                data, self._describe_layout() if self.form.legacy else ""
-            )
+            found[name] = EncodedAttribute(data, "")
         return found
-
-    def _describe_layout(self) -> str:
-        return "".join(
-            sorted(
-                f"{name}({','.join(fields)})"
-                for name, fields in self.used
-                if fields is not None and not issubclass(self.classes[name], Enum)
-            )
-        )
 
     def encode_value(self, x: Any, depth: int) -> Any:
         kind = type(x)
@@ -408,13 +393,8 @@ class ValueEncoder:
             elements = sorted(map(_pack, self._encode_items(x, depth)))
             self.in_set = outer
             return [_SETS[kind], elements]
-        legacy = self.form.legacy
-        if legacy and kind in _NOT_IN_LEGACY_FORMAT:
-            raise EncodingError(
-                f"a {kind.__name__} needs this release of ballotproof on all replicas"
-            )
-        if kind in _ATOMS:  # the legacy format has no names of time zones
-            return [kind.__name__, *_ATOMS[kind][0](x)[: 3 if legacy else None]]
+        if kind in _ATOMS:
+            return [kind.__name__, *_ATOMS[kind][0](x)]
         if kind in _WRAPPERS:
             return [kind.__name__, self.encode_value(getattr(x, _WRAPPERS[kind]), depth)]
         name = self._require_registered_class_name(kind)
@@ -426,7 +406,7 @@ class ValueEncoder:
         members, rest = _split_flag(x) if isinstance(x, Flag) else ([x._name_], 0)
         is_named = isinstance(x, Flag) or type(x).__members__.get(x._name_) is x
         self.used.add((name, tuple(members) if is_named else ()))
-        if self.form.legacy or not is_named:  # _missing_ may create members
+        if not is_named:  # _missing_ may create members
             return ["enum", name, self.encode_value(x.value, depth)]
         return (
             ["flag", name, members, hex(rest)]
@@ -442,7 +422,7 @@ class ValueEncoder:
         if not isinstance(x, tuple) and (base := find_unencodable_base_class(kind)):
             raise EncodingError(f"{name} cannot be encoded, because it extends {base.__name__}")
         declared = _map_fields_to_default_factories(kind)
-        fields = tuple(declared) if self.form.legacy else _sort_fields(kind)
+        fields = _sort_fields(kind)
         if omitted := self.form.omitted.get(name):
             fields = tuple(n for n in fields if n not in omitted or not self._has_default(x, n))
         self.used.add((name, fields))
@@ -450,7 +430,7 @@ class ValueEncoder:
             values = {n: self.encode_value(getattr(x, n), depth) for n in fields}
         except AttributeError as error:
             raise EncodingError(f"a {name} without field {error.name} cannot be encoded") from None
-        has_slots = _has_slots_besides_fields(kind) and not self.form.legacy
+        has_slots = _has_slots_besides_fields(kind)
         present = read_instance_attributes(x) if has_slots else getattr(x, "__dict__", {})
         others = sorted(present.keys() - declared.keys())
         return [
@@ -593,13 +573,12 @@ class _ValueDecoder:
         return flag
 
     def _note_gained_field(self, name: str, field: str, default: Callable[[], object]) -> None:
-        gained = self.codec.gained_fields.get(name, frozenset())
-        if field not in gained:
+        if (name, field) not in self.codec.gained_fields:
             if self.codec.encode(default()) != self.codec.encode(default()):
                 raise IncompatibleClass(
                     f"field {name}.{field} is not stored, and its default differs each time"
                 )
-            self.codec.gained_fields[name] = gained | {field}
+            self.codec.gained_fields.add((name, field))
 
     def _decode_items(self, trees: list[Any]) -> list[Any]:
         return [self.decode_value(x) for x in trees] if list in map(type, trees) else trees

@@ -142,9 +142,7 @@ class OutcomeConfirmation:
             machine.issue_receipt()
         if machine.versions is not self.gate.versions:
             self.gate.refresh(machine.versions)
-        # Earlier releases have no receipts, so only audits compare the replicas.
-        is_exempt = machine.versions.is_legacy and not machine.is_in_doubt
-        self._advance(machine.index if is_exempt else machine.confirmed.index)
+        self._advance(machine.confirmed.index)
         for _ in range(len(self._deferred)):
             self.on_attachment(*self._deferred.popleft())
         for _ in range(len(self._questions)):

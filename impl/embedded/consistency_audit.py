@@ -9,7 +9,6 @@ the last state that was agreed on.
 from __future__ import annotations
 
 import hashlib
-import re
 from dataclasses import dataclass, field
 from itertools import combinations
 
@@ -40,25 +39,20 @@ class AuditReport(Struct, frozen=True, array_like=True, tag=2):
     node: NodeId
     digests: Digests
 
+    @property
+    def is_comparable(self) -> bool:
+        """A stored log may have reports from before 0.2.0, which hashed another encoding."""
+        return all(layout == CANONICAL for layout, _ in self.digests.values())
 
-def compute_attribute_digests(state: EncodedState, *, legacy: bool = False) -> Digests:
-    return {
-        n: (x.layout if legacy else CANONICAL, hashlib.sha256(x.data).digest()[:12])
-        for n, x in state.attributes.items()
-    }
+
+def compute_attribute_digests(state: EncodedState) -> Digests:
+    attributes = state.attributes.items()
+    return {n: (CANONICAL, hashlib.sha256(x.data).digest()[:12]) for n, x in attributes}
 
 
 def _list_differing_attributes(a: Digests, b: Digests) -> list[str]:
     """List the attributes that differ, or that only one side has."""
-    if all(layout == CANONICAL for layout, _ in (*a.values(), *b.values())):
-        return [n for n in a | b if a.get(n) != b.get(n)]
-    return [n for n in a if n in b and a[n][1] != b[n][1] and _are_comparable(a[n][0], b[n][0])]
-
-
-def _are_comparable(a: str, b: str) -> bool:
-    """An earlier release hashes all fields, so its hash says nothing if a class has gained one."""
-    ours, theirs = (dict(re.findall(r"(\w+)\((.*?)\)", layout)) for layout in (a, b))
-    return CANONICAL not in (a, b) and all(theirs.get(n, x) == x for n, x in ours.items())
+    return [n for n in a | b if a.get(n) != b.get(n)]
 
 
 @dataclass

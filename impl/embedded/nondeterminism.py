@@ -31,7 +31,7 @@ from .source_analysis import (
     resolve_global,
 )
 
-__all__ = ["list_nondeterminism"]
+__all__ = ["differs_between_replicas", "list_nondeterminism", "parse_helpers"]
 
 PASS_IT = (
     "which differs on each replica; use command_time() or command_random() of ballotproof.raft, or "
@@ -106,7 +106,7 @@ def _resolve(kind: type, function: FunctionType, tree: ast.AST, x: ast.expr) -> 
     return resolve_global(function, x) or vars(builtins).get(ast.unparse(x))
 
 
-def _differs_between_replicas(called: object, call: ast.Call) -> bool:
+def differs_between_replicas(called: object, call: ast.Call) -> bool:
     if isinstance(called, partial):
         return _is_random_factory(called.func)
     if isinstance(called, FunctionType) and called.__name__ == "<lambda>":
@@ -256,7 +256,7 @@ def _list_indirect_helpers(kind: type, function: FunctionType, tree: ast.AST) ->
                 yield from parse_reachable_functions(owner, [x.func.attr])
 
 
-def _parse_helpers(
+def parse_helpers(
     kind: type, name: str, records: Collection[type]
 ) -> dict[FunctionType, ast.FunctionDef]:
     """Parse a command and its helpers, also those that its stored fingerprint leaves out."""
@@ -278,7 +278,7 @@ def _list_causes_in_decorators(kind: type, name: str) -> Iterator[str]:
             values = [_list_locals(tree).get(x.id) for x in kept if isinstance(x, ast.Name)]
             kept.update(x for value in values if value for x in ast.walk(value))
             for x in (x for x in ast.walk(tree) if isinstance(x, ast.Call) and x in kept):
-                if _differs_between_replicas(_resolve(kind, wrapper, tree, x.func), x):
+                if differs_between_replicas(_resolve(kind, wrapper, tree, x.func), x):
                     place = f"{code.co_filename}:{code.co_firstlineno + x.lineno - 1}"
                     yield f"{place}: {kind.__name__}.{name} calls {ast.unparse(x)}, {PASS_IT}"
         wrapper = inner
@@ -289,7 +289,7 @@ def list_nondeterminism(
 ) -> Iterator[str]:
     """Yield each cause in a command. ``sets`` are the attributes that start as sets."""
     yield from _list_causes_in_decorators(kind, name)
-    for function, tree in _parse_helpers(kind, name, records).items():
+    for function, tree in parse_helpers(kind, name, records).items():
         code, unordered = function.__code__, set(_list_unordered_uses(tree))
         for parameter in inspect.signature(function).parameters.values():
             if _is_random_factory(parameter.default):
@@ -300,7 +300,7 @@ def list_nondeterminism(
                 f"{code.co_filename}:{code.co_firstlineno + x.lineno - 1}: {kind.__name__}.{name}"
             )
             called = _resolve(kind, function, tree, x.func)
-            if _differs_between_replicas(called, x) and function.__name__ != "__hash__":
+            if differs_between_replicas(called, x) and function.__name__ != "__hash__":
                 advice = HASH_ADVICE if called is hash else PASS_IT
                 yield f"{start} calls {ast.unparse(x)}, {advice}"
             if called is id and x in _list_kept_values(tree) and function.__name__ != "__hash__":

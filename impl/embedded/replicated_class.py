@@ -34,6 +34,7 @@ from .codec import (
 )
 from .errors import EncodingError, IncompatibleClass, InvalidClass
 from .nondeterminism import list_nondeterminism
+from .outside_values import list_outside_values
 from .source_analysis import (
     compute_code_fingerprint,
     compute_deep_fingerprint,
@@ -220,6 +221,8 @@ class ReplicatedClass(Generic[T]):
         for name in commands:
             for cause in list_nondeterminism(kind, name, self.codec.classes.values(), sets):
                 raise InvalidClass(cause)
+        for cause in list_outside_values(kind, commands, self.codec.classes.values(), one):
+            raise InvalidClass(cause)
         if not commands:
             raise InvalidClass(f"{self.name} has no command; mark a method with @command")
 

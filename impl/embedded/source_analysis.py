@@ -21,7 +21,9 @@ __all__ = [
     "compute_code_fingerprint",
     "compute_deep_fingerprint",
     "is_application_code",
+    "is_application_module",
     "is_nondeterministic",
+    "name_routine",
     "parse_function",
     "parse_reachable_functions",
     "resolve_global",
@@ -105,20 +107,30 @@ def resolve_global(function: FunctionType, x: ast.expr) -> object:
     return None
 
 
-def is_nondeterministic(called: object) -> bool:
-    """Return whether a function reads a clock or a source of randomness."""
+def name_routine(called: object) -> str:
+    """Return the name of a function with its module or class; empty for any other object."""
     if not inspect.isroutine(called):
-        return False
+        return ""
     owner = getattr(called, "__self__", None)
     home = getattr(owner, "__name__", None) or getattr(called, "__module__", None)
     if type(owner).__module__ == "random":  # its functions are methods of a hidden instance
-        return True
-    return home == "secrets" or f"{home}.{called.__name__}" in NONDETERMINISTIC
+        home = "random"
+    return f"{home}.{getattr(called, '__name__', '')}"
+
+
+def is_nondeterministic(called: object) -> bool:
+    """Return whether a function reads a clock or a source of randomness."""
+    name, is_method = name_routine(called), hasattr(called, "__self__")
+    is_random = name.startswith("secrets.") or (is_method and name.startswith("random."))
+    return is_random or name in NONDETERMINISTIC
 
 
 def is_application_code(x: object, kind: type) -> bool:
     """Return whether a function or class is in the package of ``kind``, or in no installed one."""
-    module = str(getattr(x, "__module__", ""))
+    return is_application_module(str(getattr(x, "__module__", "")), kind)
+
+
+def is_application_module(module: str, kind: type) -> bool:
     if module == f"{__package__}.command_context":
         return False
     package, file = module.partition(".")[0], getattr(sys.modules.get(module), "__file__", None)

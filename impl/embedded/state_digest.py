@@ -198,7 +198,7 @@ def digest_state(
     take more than ``limit`` steps, if there is a limit and the state's texts are large, or if the
     state cannot be encoded.
 
-    Releases have hashed the same encoding in two ways, and receipts of both are stored and sent.
+    Releases have hashed the same encoding in two ways, and receipts of both are stored.
     The first digest is that of 0.4.0 and later, the second that of 0.2.0 and 0.3.0.
     """
     encoder = _MeteredEncoder(codec, form, fast=fast)

@@ -33,7 +33,7 @@ from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
 from .attribute_digests import AttributeCosts, repeat_digests
-from .codec import Format, read_instance_attributes
+from .codec import FULL, Format, read_instance_attributes
 from .command_context import running_command
 from .consistency_audit import AuditReport, StartAudit, StateAudit, compute_attribute_digests
 from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass, OutcomeUnknown
@@ -230,7 +230,6 @@ class ObjectStateMachine(StateMachine):
         """The last entry with a call that was made with other code."""
         self._answers: list[Answer] = []
         self._unreceipted: tuple[bytes, list[LoggedMethodCall], list[Answer]] | None = None
-        self._result_format = self.versions.choose_result_format()
         self._load_saved_state_if_due()
 
     # ------------------------------------------------------------------------------ the log
@@ -251,7 +250,7 @@ class ObjectStateMachine(StateMachine):
             self._history.append((self.index, self.commands, calls))
             if len(self._history) > HISTORY_ENTRIES:
                 self._history.popleft()
-            self._unreceipted = (data, calls, answers) if self.versions.announced else None
+            self._unreceipted = data, calls, answers
             if self.receipts.count_entry(self.index, len(calls)) or not calls:
                 self.issue_receipt()
         if self._check is not None:  # only now is the state that of a whole entry
@@ -332,7 +331,7 @@ class ObjectStateMachine(StateMachine):
     def _digest_results(self, answers: list[Answer], form: Format) -> int:
         """An exception counts by its class, since its text may hold an address."""
         results = [x.get("value") or type(x["error"]).__name__ for x in answers]
-        if form != self._result_format:
+        if form != FULL:
             codec = self.definition.codec
             with suppress(IncompatibleClass, EncodingError):
                 results = [
@@ -364,7 +363,6 @@ class ObjectStateMachine(StateMachine):
             answer = super().execute_command(command)
             if not self.versions.describes(self.state.directory):
                 self.versions = ClusterVersions(self.definition, self.state.directory)
-                self._result_format = self.versions.choose_result_format()
             return answer
         operation = _decode_operation(command.call)
         if type(operation) is LoggedMethodCall:
@@ -382,7 +380,7 @@ class ObjectStateMachine(StateMachine):
             self._check = operation
         elif isinstance(operation, AdoptState):
             self._collect_part(operation)
-        elif self.audit is not None and self.audit.index == operation.index:
+        elif self.audit and self.audit.index == operation.index and operation.is_comparable:
             self.audit.reports[operation.node] = operation.digests
         return {}
 
@@ -417,7 +415,7 @@ class ObjectStateMachine(StateMachine):
             # These would end the caller's event loop or coroutine.
             return {"error": CommandFailed(f"{method.title} raised {_describe_exception(error)}")}
         try:
-            return {"value": self.definition.codec.encode(value, self._result_format)}
+            return {"value": self.definition.codec.encode(value)}
         except EncodingError as error:
             ran = "took effect" if method.is_command else "ran"
             return {
@@ -556,9 +554,8 @@ class ObjectStateMachine(StateMachine):
 
     # ---------------------------------------------------------------------------- snapshots
     def _snapshot_and_hash_for_audit(self, check: StartAudit, blank: object) -> None:
-        form = self.versions.choose_storage_format()
         try:
-            state = self.definition.encode_state(self.instance, form)
+            state = self.definition.encode_state(self.instance, self.versions.canonical)
             if self.definition.codec.validates:  # a snapshot replaces the log, so it must be usable
                 self.definition.decode_state(state, blank)
         except Exception as error:
@@ -573,11 +570,7 @@ class ObjectStateMachine(StateMachine):
         self._costs.note_state(state)
         data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
         self.audit = StateAudit(
-            self.index,
-            self.commands,
-            check.voters,
-            compute_attribute_digests(state, legacy=form.legacy),
-            data,
+            self.index, self.commands, check.voters, compute_attribute_digests(state), data
         )
 
     def make_snapshot_loader(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:

@@ -1,7 +1,7 @@
 """Let replicas with different versions of a class work together.
 
-Each member announces a :class:`ClassVersion` through the log, as part of its URL in the directory,
-where earlier releases keep it too. All replicas therefore know the same versions at each index, and
+Each member announces a :class:`ClassVersion` through the log, as part of its URL in the directory.
+All replicas therefore know the same versions at each index, and
 derive the same :class:`~.codec.Format` for digests and snapshots. As with etcd's cluster version,
 a call may use only what all members have, including those that are down.
 """
@@ -23,7 +23,7 @@ from ..cluster.directory import Directory
 from ..cluster.node import Node
 from ..core import NodeId
 from ..raft.configuration import majority
-from .codec import FULL, Codec, Format, ValueEncoder, list_fields
+from .codec import Codec, Format, ValueEncoder, list_fields
 from .declared_types import (
     describe_order,
     find_retyped_value,
@@ -112,7 +112,7 @@ def _may_order_values(definition: ReplicatedClass[Any], command: str) -> bool:
 
 @lru_cache(64)
 def _parse_version(url: str) -> ClassVersion | None:
-    """Return the version in a member's URL, or None if an earlier release announced it."""
+    """Return the version in a member's URL, or None if it was stored before 0.2.0."""
     text = url.partition("#")[2]
     return _decode_version(text) if text else None
 
@@ -127,12 +127,6 @@ def _choose_format(own: ClassVersion, versions: Iterable[ClassVersion]) -> Forma
     return Format(omitted)
 
 
-def _convert_to_legacy(form: Format, codec: Codec) -> Format:
-    """An earlier release announces no fields, but the values that it wrote show some it lacks."""
-    gained = {n: x.union(form.omitted.get(n, ())) for n, x in dict(codec.gained_fields).items()}
-    return Format(form.omitted | gained, legacy=True)
-
-
 def _list_urls(directory: Directory) -> dict[NodeId, str]:
     return {n: x.url for n, x in directory.members.items() if x.url}
 
@@ -145,20 +139,13 @@ class ClusterVersions:
         self.own = _describe_class(definition)
         self.announced = [x for x in map(_parse_version, self.urls.values()) if x is not None]
         self.distinct = {url.partition("#")[2] for url in self.urls.values()}
-        self.is_legacy = len(self.announced) < max(len(self.urls), 1)
-        """Whether a member may run an earlier release."""
+        self.is_unversioned = len(self.announced) < max(len(self.urls), 1)
+        """Whether the data may be from before 0.2.0, which stored enumerations by value."""
         self.canonical = _choose_format(self.own, self.announced)
         """The format in which equal states have equal bytes on all members."""
 
     def describes(self, directory: Directory) -> bool:
         return self.urls == _list_urls(directory)
-
-    def choose_storage_format(self) -> Format:
-        form = self.canonical
-        return _convert_to_legacy(form, self.definition.codec) if self.is_legacy else form
-
-    def choose_result_format(self) -> Format:
-        return Format(legacy=True) if self.is_legacy and self.urls else FULL
 
     def check_types(self, instance: object) -> None:
         """Check the state where a type differs from an announced one. Of version 0.2, only a new
@@ -187,7 +174,7 @@ class ClusterVersions:
                 theirs = version.records.get(name, ours).parts
                 implied = (
                     ours.parts
-                    if ours.is_enum and writers.is_legacy
+                    if ours.is_enum and writers.is_unversioned
                     else writers.canonical.omitted.get(name, ())
                 )
                 for part in sorted(implied):
@@ -211,7 +198,7 @@ class VersionGate:
         self.url = f"raft://{format_server_name(node.me)}#{text}"
         self.checksum = zlib.crc32(self.url.encode())
         self.is_announced = self.is_ready = False
-        self.others: dict[NodeId, ClassVersion | None] = {}
+        self.others: dict[NodeId, ClassVersion] = {}
         """The members with another version."""
         self._greetings: dict[NodeId, tuple[int, str]] = {}
         self.refresh(versions)
@@ -224,27 +211,28 @@ class VersionGate:
             self.refresh(self.versions)
 
     def refresh(self, versions: ClusterVersions) -> None:
-        node, self.versions, urls = self.node, versions, dict(versions.urls)
+        node, self.versions = self.node, versions
+        logged = {n: url for n, url in versions.urls.items() if _parse_version(url)}
+        urls = dict(logged)
         for peer, (_, url) in self._greetings.items():
             if url and peer in node.directory.members and node.is_peer_probably_alive(peer):
                 urls[peer] = url
-        self.others = {n: x for n, url in urls.items() if (x := _parse_version(url)) != self.own}
+        self.others = {
+            n: x for n, url in urls.items() if (x := _parse_version(url)) and x != self.own
+        }
         self.is_announced = urls.get(node.me) == self.url
         voters = set(node.first.core.configuration.voters)
         self.is_ready = (
             self.is_announced
             and len(voters & urls.keys()) >= majority(voters)
-            and voters & self.others.keys() <= versions.urls.keys()
+            and voters & self.others.keys() <= logged.keys()
         )
 
     def adapt_call(self, call: LoggedMethodCall) -> LoggedMethodCall:
         """Encode a call for all members. **Errors** IncompatibleClass, EncodingError."""
         definition = self.definition
         method, arguments, keywords = definition.create_context().run(definition.decode_call, call)
-        known = {n: x for n, x in self.others.items() if x is not None}
-        form = _choose_format(self.own, known.values())
-        if len(known) < len(self.others):
-            form = _convert_to_legacy(form, definition.codec)
+        form = _choose_format(self.own, self.others.values())
         encoded = definition.encode_call(method, arguments, keywords, form)
         adapted = replace(encoded, time=call.time, seed=call.seed)
         encoder = ValueEncoder(definition.codec, form, fast=False)
@@ -259,13 +247,8 @@ class VersionGate:
         return adapted
 
     def _list_obstacles(
-        self, command: str, encoder: ValueEncoder, version: ClassVersion | None
+        self, command: str, encoder: ValueEncoder, version: ClassVersion
     ) -> Iterator[str]:
-        if version is None:
-            for name, parts in encoder.used:
-                lacking = encoder.form.omitted.get(name, frozenset()).intersection(parts or ())
-                yield from (f"may lack {name}.{x}" for x in lacking)
-            return
         ours, theirs = self.own.commands[command], version.commands.get(command)
         if theirs is None:
             yield "lacks this command"

@@ -19,7 +19,7 @@ from ...core import NodeId
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
 
-__all__ = ["Config", "InvalidConfiguration", "parse_address", "parse_config"]
+__all__ = ["Config", "InvalidConfiguration", "is_loopback", "parse_address", "parse_config"]
 
 EVERYWHERE = ("0.0.0.0", "::")
 PATH_SETTINGS = {
@@ -146,7 +146,7 @@ def _validate_setting_names(said: dict[str, Any], kind: type[Struct], table: str
             _validate_setting_names(value, TABLES[name], f"{name}.")
 
 
-def _is_loopback(at: Address) -> bool:
+def is_loopback(at: Address) -> bool:
     try:
         return ipaddress.ip_address(at.host).is_loopback
     except ValueError:
@@ -181,7 +181,7 @@ def _build_config(x: ConfigFile, folder: Path) -> Config:
     if x.clients.require_certificate and x.clients.allow_anonymous:
         raise ValueError("give either clients.require_certificate or clients.allow_anonymous")
     for at in (clients, listen):
-        if x.insecure and not (x.clients.allow_anonymous or _is_loopback(at)):
+        if x.insecure and not (x.clients.allow_anonymous or is_loopback(at)):
             raise ValueError(
                 f"with `insecure = true`, anyone who reaches {at} could read and change all data. "
                 "Use [tls] or 127.0.0.1, or accept that with `allow_anonymous = true` in [clients]"

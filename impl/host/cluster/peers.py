@@ -19,7 +19,7 @@ from msgspec.structs import replace
 
 from ...address import Address, format_server_name
 from ...cluster.durable_state import LogPosition
-from ...cluster.messages import Letter
+from ...cluster.messages import Letter, Pulse
 from ...cluster.node import Node
 from ...cluster.roster import format_store_id
 from ...cluster.state_machine import find_announced_disk_ids
@@ -27,6 +27,7 @@ from ...core import NodeId
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import (
     PREFIX_BYTES,
+    TOO_OLD,
     Beat,
     Hello,
     MalformedFrame,
@@ -253,6 +254,7 @@ class PeerReceiver(asyncio.Protocol):
         self.transport.set_protocol(self)
         self.unread, self.over = bytearray(), False
         self.here: Here | None = None
+        self.has_heard = False
 
     def connection_lost(self, exc: Exception | None) -> None:
         self.streams.connection_lost(exc)
@@ -285,6 +287,11 @@ class PeerReceiver(asyncio.Protocol):
     def _handle_frame(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
         peers = self.peers
         if isinstance(frame, list):
+            if not (
+                self.has_heard or any(isinstance(x, Pulse) and x.election_ms for _, x in frame)
+            ):
+                raise MalformedFrame(TOO_OLD)  # later releases begin with such a pulse
+            self.has_heard = True
             peers.announced_addresses[self.sender] = self._verify_sender_membership_and_disk().peer
             peers.node.inbox.append((self.sender, frame))
             peers.wake()

@@ -70,6 +70,7 @@ class ReplicaOptions(TypedDict, total=False):
 
     tls: str | os.PathLike[str] | Credentials | None
     insecure: bool
+    allow_anonymous: bool
     timeout: float | None
     cluster: str | None
     join: bool
@@ -192,6 +193,7 @@ class AsyncReplica(Generic[T]):
             data,
             tls=options.get("tls"),
             insecure=options.get("insecure", False),
+            allow_anonymous=options.get("allow_anonymous", False),
             cluster=options.get("cluster"),
             join=options.get("join", False),
             listen=options.get("listen"),

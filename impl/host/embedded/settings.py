@@ -18,7 +18,7 @@ from ...embedded.first_start import refuse_wrong_start
 from ...embedded.replicated_class import ReplicatedClass
 from ...raft.configuration import Configuration
 from ...raft.records import Durable
-from ..cluster.config import EVERYWHERE, Config, parse_address
+from ..cluster.config import EVERYWHERE, Config, is_loopback, parse_address
 from ..cluster.data_directory import OBJECT_IDENTITY, Disk, create_store, open_store
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
@@ -58,6 +58,7 @@ def build_config(
     listen: str | None,
     tuning: Tuning,
     throwaway: bool = False,
+    allow_anonymous: bool = False,
 ) -> Config:
     """Convert a replica's arguments to the host's configuration. **Errors** InvalidSettings."""
     if not isinstance(cast("object", peers), Mapping):
@@ -71,7 +72,7 @@ def build_config(
     if (tls is None) != insecure:
         raise InvalidSettings(
             f"pass either tls=DIRECTORY, which holds {name}.pem, {name}.key and ca.pem, or "
-            "insecure=True for plain TCP on a trusted network"
+            "insecure=True for plain TCP on 127.0.0.1"
         )
     if tls is not None and not isinstance(tls, Credentials):
         tls = Credentials(Path(tls, f"{name}.pem"), Path(tls, f"{name}.key"), Path(tls, "ca.pem"))
@@ -84,6 +85,13 @@ def build_config(
         bound = addresses[me] if listen is None else parse_address(listen)
     except ValueError as error:
         raise InvalidSettings(str(error)) from None
+    if allow_anonymous and not insecure:
+        raise InvalidSettings("with tls, each replica needs a certificate; drop allow_anonymous")
+    if insecure and not (allow_anonymous or is_loopback(bound)):
+        raise InvalidSettings(
+            f"with insecure=True, anyone who reaches {bound} could read and change all data. "
+            "Use tls= or 127.0.0.1, or accept that with allow_anonymous=True"
+        )
     return Config(
         me=me,
         cluster=cluster,

@@ -8,7 +8,8 @@ checkpoint stays intact whenever the process is killed. The header has the SHA-2
 The actions that discovered the states of the unfinished level may still change. They are in a
 separate file, which each checkpoint writes again.
 
-A *generation* of files ends when the states are repartitioned among shards.
+A *generation* of files ends when the states are repartitioned among shards. An empty file marks
+each generation as ours before its first file is made. No other file is deleted, whatever its name.
 """
 
 from __future__ import annotations
@@ -43,8 +44,8 @@ __all__ = [
 VERSION = 4
 """Version 2 has no ``home``, and 3 no parity in it. Both are read too."""
 HEADER = "search.json"
-STATE_FILE = re.compile(r"\d+-(\d+\.(keys|parents)|\d+-\d+\.tail|all\.values)")
-"""Other files in the folder, such as ``ssh-host.keys``, are the user's."""
+STATE_FILE = re.compile(r"\d+-(\d+\.(keys|parents)|\d+-\d+\.tail|all\.values|header\.new)")
+MARK = "ballotproof.mark"
 CHUNK = 1 << 24
 
 
@@ -187,12 +188,17 @@ class CheckpointFiles:
         """Start a new, empty generation of files."""
         self.close()
         self.folder.mkdir(parents=True, exist_ok=True)
-        taken = [int(path.name.split("-")[0]) for path in _list_state_files(self.folder)]
+        starts = (path.name.partition("-")[0] for path in self.folder.glob("*-*"))
+        taken = [int(x) for x in starts if re.fullmatch(r"[0-9]{1,9}", x)]
         self.generation = max([0, self.generation, *taken]) + 1
+        self._mark_generation()
         self.pieces, self.segments = [[] for _ in range(shards)], []
         self.files = [self._open_shard_files(i, "x+b") for i in range(shards)]
         if self.passing and os.name == "posix":  # open files outlive their names
             self._remove_directory()
+
+    def _mark_generation(self) -> None:
+        (self.folder / f"{self.generation}-{MARK}").touch()
 
     def _open_shard_files(
         self, shard: int, mode: Literal["x+b", "r+b"]
@@ -343,7 +349,7 @@ class CheckpointFiles:
         """Replace the header atomically, and remove the files that it no longer needs."""
         raw = msgspec.json.encode(header)
         signed = ChecksummedHeader(hashlib.sha256(raw).hexdigest(), msgspec.Raw(raw))
-        beside = self.folder / f"{HEADER}.new"
+        beside = self.folder / f"{self.generation}-header.new"
         with open(beside, "wb", buffering=0) as file:
             _write_all(file, memoryview(msgspec.json.encode(signed)))
             _sync_to_disk(file.fileno())
@@ -380,6 +386,7 @@ class CheckpointFiles:
         """
         self.close()
         self.generation, self.serial = header.generation, header.serial
+        self._mark_generation()  # earlier releases marked none
         self.pieces, self.segments = [list(s.pieces) for s in header.shards], list(header.values)
         for shard, kept, fresh in zip(shards, header.shards, header.starts[-1], strict=True):
             if into_memory:
@@ -445,18 +452,17 @@ def delete_checkpoint(folder: Path) -> None:
     (folder / HEADER).unlink(missing_ok=True)
     _sync_folder(folder)
     _remove_unneeded_files(folder, set())
-    (folder / f"{HEADER}.new").unlink(missing_ok=True)
 
 
 def _remove_unneeded_files(folder: Path, needed: set[Path]) -> None:
-    for path in _list_state_files(folder):
-        if path not in needed:
+    """Go through all our generations; a process killed during clean-up may have left any."""
+    for mark in [x for x in folder.glob(f"*-{MARK}") if not x.stat().st_size]:
+        named = folder.glob(mark.name.replace(MARK, "*"))
+        files = {path for path in named if STATE_FILE.fullmatch(path.name)}
+        for path in files - needed:
             path.unlink(missing_ok=True)
-
-
-def _list_state_files(folder: Path) -> list[Path]:
-    """List the files of all generations; a process killed during clean-up may have left any."""
-    return [path for path in folder.glob("*-*") if STATE_FILE.fullmatch(path.name)]
+        if files.isdisjoint(needed):
+            mark.unlink(missing_ok=True)
 
 
 def _sync_to_disk(handle: int) -> None:

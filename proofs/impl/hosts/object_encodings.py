@@ -169,17 +169,4 @@ def check_versions(chance: Random) -> None:
         )
 
 
-def check_legacy_format(_: Random) -> None:
-    """Releases without versions read members by value, and have fewer types."""
-    codec, legacy = Codec(CLASSES), Format(legacy=True)
-    named = datetime(2020, 1, 2, tzinfo=timezone(timedelta(hours=1), "named"))
-    state = {"a": [Colour.BLUE, named, Point(1, 2), defaultdict[int, Box](Box)]}
-    encoded = codec.encode_attributes(state, legacy)
-    assert codec.decode_attributes(encoded) == state, "an object changes"
-    assert encoded["a"].layout == "Point(y,x)", "a layout is wrong"
-    assert not codec.encode_attributes(state)["a"].layout, "the digests differ"
-    assert not any(x in encoded["a"].data for x in (b"BLUE", b"named")), "an older release fails"
-    assert raises(EncodingError, codec.encode, 2j, legacy), "an older release fails"
-
-
-CHECKS = (check_objects, check_refusals, check_versions, check_legacy_format)
+CHECKS = (check_objects, check_refusals, check_versions)

@@ -86,7 +86,7 @@ async def follow_a_leader(chance: Random, folder: Path) -> None:
     disk.sync()
     node = Node(0, founded, tuning, Limits(), Random(chance.getrandbits(32)), now_ms())
     config = build_config(
-        ReplicatedClass(Ledger), "s1", {"s1": "unused.invalid:1"}, folder, tls=None, insecure=True,
+        ReplicatedClass(Ledger), "s1", {"s1": "127.0.0.1:1"}, folder, tls=None, insecure=True,
         cluster=None, join=False, listen=None, tuning=tuning,
     )  # fmt: skip
     host = WatchedHost(config, disk, TlsContexts(None, "s1"), node)

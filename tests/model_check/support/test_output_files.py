@@ -20,7 +20,6 @@ from ballotproof.impl.refine import soak
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.commands import group  # noqa: F401  # declares all commands
 from ballotproof.model_check.induction.certificates.earlier_copy import keeping_earlier_certificates
-from ballotproof.model_check.native.search.checkpoint import delete_checkpoint
 from ballotproof.model_check.support.output_files import write_file
 from ballotproof.spec.lang.errors import UsageError
 from tests.docs.pages import DOCS, ROOT
@@ -209,11 +208,18 @@ def test_a_trace_of_another_tool_is_not_ours(tmp_path):
         write_file(out, theirs + " ")
 
 
-def test_a_checkpoint_leaves_other_files_in_its_folder(tmp_path):
-    for name in ("1-0.keys", "1-0-2.tail", "1-all.values", "ssh-host.keys", "helm-prod.values"):
-        (tmp_path / name).write_text(MINE)
-    delete_checkpoint(tmp_path)
-    assert {x.name for x in tmp_path.iterdir()} == {"ssh-host.keys", "helm-prod.values"}
+def test_a_checkpoint_leaves_other_files_in_its_folder(folder):
+    line = ["check", "consensus", "--checkpoint"]
+    CliRunner().invoke(main, [*line, "first", "--max-states", "2"])
+    names = {x.name for x in (folder / "first").iterdir()} - {"search.json"}
+    assert "1-0.keys" in names
+    names |= {"7-all.values", "search.json.new", "ssh-host.keys"}
+    (mine := folder / "mine").mkdir()
+    for name in names:
+        (mine / name).write_text(MINE)
+    assert CliRunner().invoke(main, [*line, "mine", "--max-states", "2"]).exit_code == 20
+    assert CliRunner().invoke(main, ["resume", "mine"]).exit_code == 0
+    assert {x.name: x.read_text() for x in mine.iterdir()} == dict.fromkeys(names, MINE)
 
 
 def test_a_backup_replaces_no_file_and_no_link(tmp_path):

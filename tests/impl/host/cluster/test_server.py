@@ -22,10 +22,12 @@ from prometheus_client.parser import text_string_to_metric_families
 from ballotproof import cluster_commands
 from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster.backup import encode_backup
+from ballotproof.impl.cluster.messages import Pulse
 from ballotproof.impl.cluster.request_types_and_json import Put
 from ballotproof.impl.cluster.state_machine import StateMachine
 from ballotproof.impl.host.cluster import data_directory, node_host
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
+from ballotproof.impl.host.cluster.peers import encode_message_frames
 from ballotproof.impl.host.cluster.server_process import JsonLogFormatter
 from ballotproof.impl.host.live import wire
 from ballotproof.impl.host.live.stored_state import open_or_create_server_store
@@ -173,6 +175,7 @@ def test_the_dashboard_asks_for_metrics_that_there_are(cluster):
         ("client", frames.Hello(1, 4), "it claims to be s2, but its certificate names client"),
         ("s2", frames.Hello(1, 4, "other"), "s2 is of cluster other"),
         ("s2", frames.Hello(1, 2), "s2 is not upgraded yet"),
+        ("s2", frames.Hello(1, 4), "no rolling upgrade starts"),
     ],
 )
 def test_only_a_server_of_this_cluster_is_heard(cluster, certificate, hello, why):
@@ -183,7 +186,10 @@ def test_only_a_server_of_this_cluster_is_heard(cluster, certificate, hello, why
         socket.create_connection((at.host, at.port)), server_hostname="s1"
     ) as sock:
         sock.sendall(frames.encode_frame(hello))
-        assert why in wire.decode_frame(sock.recv(4096)[4:]).why
+        if isinstance(reply := wire.decode_frame(sock.recv(4096)[4:]), frames.Welcome):
+            sock.sendall(encode_message_frames([(0, Pulse({}))]))  # as 0.2.0 begins
+            reply = wire.decode_frame(sock.recv(4096)[4:])
+        assert why in reply.why
 
 
 def test_certificates_as_users_their_renewal_and_no_secret_in_log_or_page(tmp_path, caplog):

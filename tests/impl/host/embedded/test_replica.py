@@ -371,6 +371,9 @@ def test_a_changed_class_never_changes_the_past(tmp_path: Path) -> None:
         ({"peers": {"s1": "127.0.0.1:1", "alice": "127.0.0.1:2"}}, "use s1, s2"),
         ({"insecure": False}, "pass either tls=DIRECTORY"),
         ({"insecure": False, "tls": "nowhere"}, "s1 cannot start: .*nowhere"),
+        ({"peers": {"s1": "one.example:1"}}, "anyone who reaches one.example:1"),
+        ({"listen": "0.0.0.0:1"}, "allow_anonymous=True"),
+        ({"insecure": False, "tls": "certs", "allow_anonymous": True}, "drop allow_anonymous"),
         ({"create": False}, "has no store"),
         ({"timeout": 0}, "positive number"),
         ({"time_out": 1}, "there is no option time_out"),
@@ -380,6 +383,11 @@ def test_wrong_settings_leave_no_files(tmp_path: Path, change: Any, message: str
     with pytest.raises(InvalidSettings, match=message):
         Cluster(tmp_path, 1).replica("s1", **change).start()
     assert list(tmp_path.iterdir()) == []
+
+
+def test_plain_tcp_beyond_loopback_can_be_asked_for(tmp_path: Path) -> None:
+    unstarted = Cluster(tmp_path, 1).replica("s1", listen="0.0.0.0:1", allow_anonymous=True)
+    assert unstarted._replica.config.listen.host == "0.0.0.0"
 
 
 def test_a_cancelled_call_does_not_disturb_the_next(tmp_path: Path) -> None:

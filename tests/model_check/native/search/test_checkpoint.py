@@ -153,7 +153,7 @@ def test_what_stands_behind_the_last_checkpoint_does_not_count(tmp_path: Path) -
     for path in [*tmp_path.glob("*.keys"), *tmp_path.glob("*.parents")]:
         with path.open("ab") as file:
             file.write(b"half a sta")
-    (tmp_path / "search.json.new").write_bytes(b"{half a head")
+    (tmp_path / "1-header.new").write_bytes(b"{half a head")
     found = explored(FIVE, replace(resources, resume=True))
     assert (found.states, found.depth) == (8_832, 17)
 
