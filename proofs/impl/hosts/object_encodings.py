@@ -70,6 +70,18 @@ class Colour(Enum):
     BLUE = 2
 
 
+class Code(Enum):
+    """Any number is a member."""
+
+    OK = 0
+
+    @classmethod
+    def _missing_(cls, value: object) -> Code:
+        member = object.__new__(cls)
+        member._name_, member._value_ = "OTHER", value
+        return member
+
+
 class Access(IntFlag):
     READ = 1
     WRITE = 2
@@ -169,4 +181,11 @@ def check_versions(chance: Random) -> None:
         )
 
 
-CHECKS = (check_objects, check_refusals, check_versions)
+def check_members_by_value(_: Random) -> None:
+    """A member without a name of its own is stored by value, as all were before 0.2.0."""
+    codec = Codec([Code])
+    member = codec.decode(codec.encode(Code(7)))
+    assert (type(member), member.value) == (Code, 7), "a member changes"
+
+
+CHECKS = (check_objects, check_refusals, check_versions, check_members_by_value)
