@@ -16,7 +16,7 @@ from html import escape
 from typing import Any, NamedTuple
 
 from ...spec.lang.values import Sort
-from ..support.latex_symbols import AMS_SIGNS, SIGNS
+from ..support.latex_symbols import AMS_SIGNS, typeset_text
 from .cause import Cause, find_cause_in_run
 from .node_run import Cell, NodeRun, Round
 from .node_values import format_value, is_sequence
@@ -36,8 +36,6 @@ MOST_FIELDS = 3
 MOST_OWN_FIELDS, MOST_SLOTS = 2, 8
 """So many of a variant's own fields come on top, and a dict is drawn as cells if its keys span at
 most so many slots."""
-
-TEX_ESCAPES = {x: rf"\symbol{{{ord(x)}}}" for x in "\\{}$&#^_%~"}
 
 
 class Label(NamedTuple):
@@ -309,19 +307,11 @@ def render_figure_as_tikz(figure: Figure) -> str:
                 f"({x.x:.1f}, {x.y:.1f}) rectangle +({x.width:.1f}, {x.height:.1f});"
             )
         else:
-            text = "".join(map(_typeset_character, x.text))
+            text = typeset_text(x.text)
             lines.append(
                 rf"  \node[text=bp{x.colour}] at ({x.x:.1f}, {x.y + FONT / 3:.1f}) {{{text}}};"
             )
     return "\n".join([*lines, r"\end{tikzpicture}%", ""])
-
-
-def _typeset_character(character: str) -> str:
-    """Return LaTeX for a character. One that has no symbol appears as Python's escape for it."""
-    if character in SIGNS and not character.isascii():
-        return rf"\({SIGNS[character]}\)"
-    plain = character.encode("ascii", "backslashreplace").decode()
-    return "".join(TEX_ESCAPES.get(c, c) for c in plain)
 
 
 def _line_width(box: Box) -> float:

@@ -9,7 +9,7 @@ import msgspec
 
 from .ansi_colours import Colouriser
 from .cause import Cause
-from .cost_table import Costs, format_cost_table
+from .cost_table import Costs, format_cost_table, summarise_costs
 from .json_output import violations_of
 from .phrases import describe_trace_length, pluralise
 from .terminal import width, wrap_note
@@ -207,14 +207,15 @@ class Comparison(msgspec.Struct, kw_only=True):
         """Yield the verdict, and then its reasons. Without ``details``, only one run is shown."""
         changes = self._changed_properties()
         yield from self._verdict(changes, paint)
+        yield from wrap_note(summarise_costs(self.costs), "", width())
         yield f"  {self.mine} beside {self.base}"
         yield from (x for change in self.changes for x in wrap_note(change, "  ", width()))
         if self.unfinished:
             when = "before the interruption" if self.interrupted else "within the time limit"
             yield f"Not compared {when}: {'; '.join(self.unfinished)}."
         if not self.instances:
+            yield from format_cost_table(self.costs)
             if self.interrupted:
-                yield from format_cost_table(self.costs, ("base", "variant"))
                 yield from () if self.proof is None else self.proof.text()
             return
         gained, lost = [x.gained for x in self.instances], [x.lost for x in self.instances]
@@ -222,13 +223,13 @@ class Comparison(msgspec.Struct, kw_only=True):
         head = ("properties", self.base, self.mine, "instance")
         for part in (
             align_columns([head, *changes]) if changes else (),
+            format_cost_table(self.costs),
             self._describe_trace_inclusion(
                 self.mine, self.base, gained, paint, with_run=True, details=details
             ),
             self._describe_trace_inclusion(
                 self.base, self.mine, lost, paint, with_run=shows_lost, details=details
             ),
-            format_cost_table(self.costs, ("base", "variant")),
             self._state_count_table(),
             self._action_coverage_table() if details else (),
             () if self.proof is None else self.proof.text(),

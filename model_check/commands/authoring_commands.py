@@ -100,6 +100,15 @@ def new(
     help="Processor time for the proof obligations that the change affects.",
 )
 @click.option("--no-proof", is_flag=True, help="Do not try the proof of BASE on the variant.")
+@click.option(
+    "--sites",
+    type=click.Path(dir_okay=False),
+    metavar="FILE",
+    help="Measure latencies between the sites of this CSV file: a matrix of delays, whose first "
+    "cell is `round trip (ms)` or `one-way (ms)`.",
+)
+@output_file_option("--table", "Save the table of costs, as FILE.csv or FILE.tex.")
+@force_option()
 @JOBS
 @NO_CACHE
 @click.option("--details", is_flag=True, help="Show both runs, and the steps of each action.")
@@ -110,7 +119,7 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
 
     Shows state counts, properties gained and lost, whether either refines the other,
     the shortest runs that only one of them allows, and which proof obligations still hold. For node
-    code, it also shows what a command and a crash cost in simulated runs.
+    code, it also shows what a write, a read and a failover cost in simulated runs.
 
     With --size or a similar option, only the first instance is used, with these changes. Two TLA+
     modules are compared on the variables of BASE, each with its own configuration.
@@ -122,6 +131,7 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     \b
     Examples:
       ballotproof compare examples.my_paxos
+      ballotproof compare my_raft.py --sites sites.csv --table costs.tex
       ballotproof compare raft.election mine.py::MyElection --size Server=4
       ballotproof compare Base.tla Mine.tla
     """

@@ -10,10 +10,11 @@ import click
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model, sorts_of
-from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.restriction import dropped_properties
 from ..answers.ansi_colours import PLAIN, colouriser_for
+from ..answers.cost_table import TABLE_RENDERERS, Costs
 from ..answers.progress import Progress
 from ..answers.variant_change import change_of
 from ..checking.compare import base_protocol_of
@@ -28,6 +29,7 @@ from ..frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ..runs.compare import ComparisonRun, Failure
 from ..runs.options import Options
 from ..runs.settings import apply_options_to_model
+from ..support.output_files import write_file
 from .common import (
     echo_json,
     echo_wrapped,
@@ -50,14 +52,21 @@ def run_compare(options: Options, proof_s: float | None) -> int:
         raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
     modules = [tla_model_from_target(x, options).model for x in options.targets if is_tla_target(x)]
     print_module_warnings(*modules)
+    if options.table is not None and Path(options.table).suffix.lower() not in TABLE_RENDERERS:
+        raise UsageError(f"--table {options.table}: end the name in .csv, or in .tex for LaTeX")
+    has_costs = False
     if len(modules) < len(options.targets):
-        compare = partial(run.compare_protocols, *select_protocols(options))
+        base, models = select_protocols(options)
+        has_costs = is_cluster(base) and is_cluster(models[0].protocol)
+        compare = partial(run.compare_protocols, base, models)
     elif len(modules) == 2:
         compare = partial(run.compare_modules, *modules)
     else:
         raise UsageError(
             f"name the module to compare it with: ballotproof compare BASE.tla {options.targets[0]}"
         )
+    if (options.sites or options.table) and not has_costs:
+        raise UsageError("only node code has costs; leave out --sites and --table")
     progress = Progress(sys.stderr, quiet=options.json)
     progress.start_phase(f"comparing {' and '.join(options.targets)}")
     answer = compare()
@@ -65,11 +74,22 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     if isinstance(answer, Failure):
         click.echo(answer.message, err=True)
         INVOCATION.errors.append(answer.message)
-    elif options.json:
+        return answer.code
+    if options.json:
         echo_json(answer.to_json())
     else:
         echo_wrapped(list(answer.text(paint, details=options.details)))
+    if options.table is not None:
+        write_table(Path(options.table), answer.costs)
     return answer.code
+
+
+def write_table(path: Path, columns: list[Costs]) -> None:
+    """**Errors** UsageError if the variant has no costs."""
+    variants = columns[1::2] or columns
+    if all(x.reason for x in variants):
+        raise UsageError(f"{path} is not written, since there are no costs: {variants[-1].reason}")
+    write_file(path, TABLE_RENDERERS[path.suffix.lower()](columns))
 
 
 def select_protocols(options: Options) -> tuple[type[Protocol], list[Model]]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 from typing import Any, NamedTuple
 
 import msgspec
@@ -44,6 +45,7 @@ from ..explore.search import Limits
 from ..induction.proof_reuse import check_proof_on_variant
 from ..support.json_text import encode_json
 from ..support.resources import count_processors
+from ..support.site_table import Sites, read_sites
 from ..support.supervision import is_supervised, tell_supervisor
 from ..support.time_limit import Deadline
 from ..support.worker_pool import run_in_parallel, run_until_deadline
@@ -103,10 +105,13 @@ class ComparisonRun:
         ]
         if self.proof_s is not None:
             tasks.insert(0, (None, partial(self._reuse_proof, base, models[0], self.proof_s)))
-        if is_cluster(base) and is_cluster(models[0].protocol):
-            tasks.insert(0, (COSTS, partial(_measure_costs, base, models)))
         if self._begins_small:
             tasks.reverse()
+        if is_cluster(base) and is_cluster(models[0].protocol):
+            sites = None if self.options.sites is None else read_sites(Path(self.options.sites))
+            is_last = self._begins_small and not (sites or self.options.table)
+            measure = partial(_measure_costs, base, models, sites)
+            tasks.insert(len(tasks) if is_last else 0, (COSTS, measure))
         return self._run(whole, tasks)
 
     def compare_modules(self, base: TlaModel, mine: TlaModel) -> Comparison | Failure:
@@ -186,11 +191,11 @@ class ComparisonRun:
 
 
 def _measure_costs(
-    base: type[Protocol], models: Sequence[Model], deadline: Deadline
+    base: type[Protocol], models: Sequence[Model], sites: Sites | None, deadline: Deadline
 ) -> list[Costs]:
     from .compare_costs import compare_costs  # noqa: PLC0415  # only for node code
 
-    return compare_costs(base, models)
+    return compare_costs(base, models, sites)
 
 
 def allot_search_time(deadline: Deadline, searches: int) -> float:

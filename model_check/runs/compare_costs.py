@@ -1,4 +1,4 @@
-"""The costs of a variant of node code beside those of its base, on three and five nodes."""
+"""The costs of a variant of node code beside those of its base."""
 
 from __future__ import annotations
 
@@ -10,23 +10,36 @@ from ...spec.lang.protocol import Protocol
 from ..answers.cost_table import Costs
 from ..checking.compare import same_instance_for_protocol
 from ..rounds.instances import Growth
+from ..support.site_table import Sites
 
 __all__ = ["compare_costs"]
 
 SIZES = (3, 5)
-OTHER_SIZES = "the constants or quorums are for other sizes; add a model of that size"
 
 
-def compare_costs(base: type[Protocol], models: Sequence[Model]) -> list[Costs]:
-    """A written model of a size is preferred to a grown one, since it has the right quorums."""
+def compare_costs(
+    base: type[Protocol], models: Sequence[Model], sites: Sites | None = None
+) -> list[Costs]:
+    """Measure the nodes of the sites. Without sites, measure three and five nodes, and also the
+    largest model if it cannot have both sizes."""
+    found = {n: _find_model(models, n) for n in ([len(sites.of_nodes)] if sites else SIZES)}
+    if sites is None and None in found.values():
+        largest = max(Growth(x).count_nodes(x) for x in models)
+        found[largest] = _find_model(models, largest)
     columns = list[Costs]()
-    for nodes in SIZES:
-        written = (x for x in models if Growth(x).count_nodes(x) == nodes)
-        grown = (Growth(x).for_sampling(nodes) for x in reversed(models))
-        model = next(written, None) or next(filter(None, grown), None)
+    for nodes, model in sorted(found.items()):
         for protocol in (base, models[0].protocol):
             if model is None:
-                columns.append(Costs(protocol=protocol.__name__, nodes=nodes, reason=OTHER_SIZES))
+                reason = f"the constants or quorums do not fit; add a model with {nodes} nodes"
+                columns.append(Costs(protocol=protocol.__name__, nodes=nodes, reason=reason))
             else:
-                columns.append(measure_costs(same_instance_for_protocol(model, protocol)))
+                instance = same_instance_for_protocol(model, protocol)
+                columns.append(measure_costs(instance, sites=sites))
     return columns
+
+
+def _find_model(models: Sequence[Model], nodes: int) -> Model | None:
+    """A written model of a size is preferred to a grown one, since it has the right quorums."""
+    written = (Growth(x).with_high_bounds() for x in models if Growth(x).count_nodes(x) == nodes)
+    grown = (Growth(x).for_sampling(nodes) for x in reversed(models))
+    return next(written, None) or next(filter(None, grown), None)

@@ -94,6 +94,8 @@ class Options(SearchOptions):
     itf: str | None = None
     html: str | None = None
     figure: str | None = None
+    sites: str | None = None
+    table: str | None = None
     form: str = "text"
 
     @property

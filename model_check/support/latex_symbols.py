@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 
-__all__ = ["AMS_SIGNS", "SIGNS"]
+__all__ = ["AMS_SIGNS", "SIGNS", "typeset_text"]
 
 GREEK = (
     "alpha beta gamma delta zeta eta theta iota kappa mu nu xi pi rho sigma tau upsilon chi psi "
@@ -40,3 +40,22 @@ SIGNS = {
     **AMS_SIGNS,
 }  # fmt: skip
 """What stands for each character in math mode."""
+
+ESCAPES = {x: rf"\texttt{{\symbol{{{ord(x)}}}}}" for x in '\\{}$&#^_%~<>|"`'}
+"""Only the typewriter font has all of these at their places in ASCII."""
+ACCENTS = "\u0300\u0301\u0302\u0303\u0308\u030a\u0327"
+"""Those of Western European letters, which LaTeX reads without a package."""
+
+
+def typeset_text(text: str) -> str:
+    """Return LaTeX for a user's text. A character without a symbol appears as Python's escape."""
+    return "".join(map(_typeset_character, unicodedata.normalize("NFC", text)))
+
+
+def _typeset_character(character: str) -> str:
+    if character in SIGNS and not character.isascii():
+        return rf"\({SIGNS[character]}\)"
+    if character <= "ÿ" and unicodedata.normalize("NFD", character)[-1] in ACCENTS:
+        return character
+    plain = character.encode("ascii", "backslashreplace").decode()
+    return "".join(ESCAPES.get(c, c) for c in plain)

@@ -26,6 +26,7 @@ SIGNATURES = {
     "drawing": r'<svg xmlns="[^"]*" class="ballotproof"',
     "figure": r'<svg xmlns="[^"]*" width="[\d.]+pt" height="[\d.]+pt" viewBox="-2.5 -2 '
     r"|% Needs \\usepackage\{tikz.*\n\\begin\{tikzpicture\}\[x=1pt, y=-1pt",
+    "table of costs": r"costs in simulated runs,|% Costs in simulated runs\. ",
     "trace": r'\{\n "#meta": \{\n(  .*\n)*?  "(tool": "ballotproof |module": ")',
     "replay module": r"---- MODULE .*\n.*, one behaviour: TLC shows it again",
     "replay configuration": r"INIT ReplayInit\nNEXT ReplayNext\n",

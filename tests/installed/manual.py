@@ -28,6 +28,7 @@ SLOW = (
     "ballotproof check caspaxos.py",
     "ballotproof check single_decree --size Ballot=4",
     "ballotproof compare my_raft.py",
+    "ballotproof compare nodes.features.lease_reads",
     "ballotproof prove caspaxos_lemmas.py",
     "ballotproof prove my_raft.py",
     "ballotproof prove viewstamped.py",

@@ -95,7 +95,7 @@ class NodeCluster(TimedCluster):
     def call(self, n: int, handler: Callable[..., None], *given: Any) -> tuple[Any, tuple[()]]:
         node = self.servers[n]
         if self.code.timing and has_clock(type(node)):
-            node.now = self.now - self.started[n]
+            node.now = int(self.now - self.started[n])
         token = current_host.set(self)  # `hosted_by` is too slow for each step
         try:
             handler(*given)

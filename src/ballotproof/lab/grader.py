@@ -281,7 +281,7 @@ class _Grader:
             return
         sizes = ({**self._model.sizes, self._id: x} for x in (SIZES[0], SIZES[-1]))
         models = (replace(self._model, sizes=x) for x in sizes)
-        yield from format_cost_table([measure_costs(x, self._effort) for x in models])
+        yield from format_cost_table([measure_costs(x, self._effort) for x in models], [""])
 
     def _describe_failure(self, behaviour: Behaviour) -> Evidence:
         pages = tuple(f"book/{x}" for x in self._task.chapters)

@@ -1,5 +1,6 @@
 """`ballotproof compare`: claims gained and lost, coverage, and the conditions of the proof."""
 
+import csv
 import json
 import os
 from dataclasses import replace
@@ -15,7 +16,9 @@ from ballotproof.model_check.runs import compare as comparing
 from ballotproof.model_check.runs.options import Options
 from ballotproof.model_check.support.time_limit import Deadline
 from ballotproof.model_check.support.worker_pool import can_fork
+from tests.docs.pages import ROOT
 
+ECHO = str(ROOT / "tests" / "data" / "stages" / "echo.py")
 TEXT = """\
 from ballotproof import *
 
@@ -98,6 +101,31 @@ def test_claims_gained_and_lost(compare):
         "Only the base's lemmas were tried. `prove` also searches for new ones.",
     } <= set(lines)
     assert "0 are untouched" in run.output  # nobody has shown this proof
+
+
+def test_the_costs_follow_the_verdict_and_are_saved_with_the_names_as_text(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "sites.csv").write_text(
+        'rtt,São Paulo,"=R&D, 1"\nSão Paulo,,10\n"=R&D, 1",,', "utf-8"
+    )
+    for name in ("costs.csv", "costs.tex"):
+        words = ["compare", ECHO, "-j1", "--no-proof", "--sites", "sites.csv", "--table", name]
+        run = CliRunner().invoke(main, words)
+        assert run.stdout.splitlines()[1].startswith("On 2 nodes, a write takes 10 ms (base: the")
+    rows = [*csv.reader((tmp_path / "costs.csv").read_text("utf-8").splitlines())]
+    assert rows[2] == ["write from =R&D, 1 (ms)", "10", "10"]
+    latex = (tmp_path / "costs.tex").read_text("utf-8")
+    assert r"write from São Paulo (ms) & 10 & 10 \\" in latex
+    assert r"write from =R\texttt{\symbol{38}}D, 1 (ms) & 10 & 10 \\" in latex
+
+
+@pytest.mark.parametrize(
+    ("option", "advice"),
+    [("--table=a.pdf", "end the name in .csv"), ("--sites=a", "only node code")],
+)
+def test_an_option_of_the_costs_that_cannot_work_is_refused(compare, option, advice):
+    run = compare("Leaps", option)
+    assert (run.exit_code, advice in run.output) == (64, True)
 
 
 def test_a_proof_that_still_holds_is_validated(compare, monkeypatch):

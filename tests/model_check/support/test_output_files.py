@@ -36,6 +36,7 @@ OUTPUTS = [
     "check Votes.tla --replay-module out.tla",
     "check election.py --figure out.svg",
     "check election.py --figure out.tex",
+    *(f"compare echo.py --table out.{x}" for x in ("csv", "tex")),
     "bound lease.py --itf out.json",
     "simulate lease.py --itf out.json",
     "explore Votes.tla --html out.html",
@@ -44,7 +45,9 @@ OUTPUTS = [
     *(f"prove consensus --graph out.{x}" for x in ("txt", "dot", "svg", "json")),
 ]
 
-READ = {"--config", "--cert", "--key", "--ca", "file", "files", "targets", "traces", "trace"}
+READ = {
+    "--sites", "--config", "--cert", "--key", "--ca", "file", "files", "targets", "traces", "trace",
+}  # fmt: skip
 GUARDED_ELSEWHERE = {
     "check --checkpoint", "check --disk", "resume folder", "resume --disk", "simulate --traces",
     "export --output", "prove --write", "prove --smtlib", "prove --certify", "request --history",
@@ -81,6 +84,7 @@ def folder(tmp_path, monkeypatch):
         shutil.copy(EXAMPLES / f"{name}.py", tmp_path)
     for name in ("Votes.tla", "Votes.cfg", "stale.ndjson"):
         shutil.copy(DOCS / "how_to" / name, tmp_path)
+    shutil.copy(ROOT / "tests" / "data" / "stages" / "echo.py", tmp_path)
     monkeypatch.chdir(tmp_path)
     return tmp_path
 
