@@ -73,6 +73,7 @@ class Colour(Enum):
 class Code(Enum):
     """Any number is a member."""
 
+    _value_: object
     OK = 0
 
     @classmethod
