@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import importlib.util
+import linecache
 import re
 import sys
 import zlib
@@ -165,9 +166,8 @@ class _UncachedLoader(SourceFileLoader):
     and so misses a quick edit of one character."""
 
     def get_code(self, fullname: str) -> CodeType:
-        data = self.get_data(self.path)
-        decode_source(data)  # Python overlooks a wrong byte in a comment, but then has no source
-        code: CodeType = self.source_to_code(data, self.path)
+        _refuse_undecodable(Path(self.path))  # Python overlooks a wrong byte in a comment
+        code: CodeType = self.source_to_code(self.get_data(self.path), self.path)
         return code
 
     def exec_module(self, module: ModuleType) -> None:
@@ -176,6 +176,27 @@ class _UncachedLoader(SourceFileLoader):
             module.__package__, module.__spec__ = package, None
         with recording_effects(module):
             super().exec_module(module)
+
+
+def _refuse_undecodable(file: Path) -> None:
+    """**Errors** BP705 unless a file is in UTF-8, or in the encoding that it names (PEP 263)."""
+    data, encoding, at = file.read_bytes(), "utf-8", 0
+    try:
+        if b"\0" not in data:
+            decode_source(data)
+            return
+        at = data.index(0)
+        found = "it seems to be in UTF-16" if at < 4 else "it has a NUL byte"
+    except (SyntaxError, UnicodeDecodeError) as error:
+        found, cause = str(error), error.__context__ or error  # of a byte in the first two lines
+        if isinstance(cause, UnicodeDecodeError):
+            encoding, at = cause.encoding, data.find(cause.object) + cause.start
+            found = f"it has the byte {data[at]:#04x}"
+    lines = data.decode(errors="replace").splitlines(keepends=True)
+    linecache.cache[str(file)] = len(data), file.stat().st_mtime, lines, str(file)  # to show it
+    *above, before = data[:at].decode(errors="replace").split("\n")
+    span = Span(str(file), len(above) + 1, len(before), len(above) + 1, len(before) + 1)
+    raise Diagnostic.ENCODING.error(span, encoding=encoding.upper(), found=found) from None
 
 
 def _find_package_of_copy(text: bytes) -> str | None:
@@ -275,11 +296,8 @@ def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = 
             error.span = _user_code_span(error)
         raise
     except (SyntaxError, ValueError) as error:  # ValueError of null bytes, up to Python 3.11
-        file = getattr(error, "filename", None) or str(path)
-        from .source_encoding import find_encoding_error  # noqa: PLC0415  # only for an error
-
-        if (wrong := find_encoding_error(file)) is not None:
-            raise wrong from None
+        if (file := Path(getattr(error, "filename", None) or str(path))).is_file():
+            _refuse_undecodable(file)
         if not isinstance(error, SyntaxError):
             raise _wrap_exception_as_spec_error(error) from None
         line, column = error.lineno or 1, max(0, (error.offset or 1) - 1)

@@ -961,7 +961,7 @@ class Diagnostic(Enum):
     ENCODING = (
         "BP705",
         "this file is not in {encoding}, the encoding that Python expects: {found}",
-        "{advice}",
+        "save the file as UTF-8, without a NUL byte or a comment that names another encoding",
     )
 
     # ------------------------------------------------------------------------ BP8xx proofs
