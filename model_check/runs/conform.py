@@ -65,6 +65,9 @@ def validate_logs(
         warnings.append(Gap("the invariants were not checked", advice=advice, entry="invariants"))
     if not any(x.step or x.state for x in lines):
         warnings.append(Gap("the log has no step and no state", advice="log the steps of a run"))
+    for place in logs.disorder:
+        message = f"{place}: `at` decreases, so it contradicts the order of the lines"
+        warnings.append(Gap(message, advice="sort the lines, or give each server its own file"))
     if logs.ignored:
         warnings.append(Note(f"these keys are ignored: {', '.join(logs.ignored)}"))
     warnings = waivers_of(model).apply(warnings)

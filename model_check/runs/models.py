@@ -278,7 +278,9 @@ class ModelRun:
                 remarks.remove(gap)
                 verdict = _add_notes(verdict, ["it also holds with larger quorums"])
         if self.method == "check" and not is_shipped_model(model):
-            remarks = [*list_silent_gaps(model, verdict, search), *remarks]
+            gaps = [*list_silent_gaps(model, verdict, search)]
+            places = {x.place for x in gaps} - {None}  # a gap replaces the note on its method
+            remarks = [*gaps, *(x for x in remarks if x.place not in places)]
         if any(isinstance(x, Gap) for x in remarks):
             from .inventory.waivers import waivers_of  # noqa: PLC0415  # only for a gap
 

@@ -1,12 +1,14 @@
 """Find the gaps of a model that holds because a part of it never came into play.
 
 An action that a small model never enables, or a premise that it never meets, is only a note. It is
-a gap once complete searches of all models of its class have shown the same.
+a gap once complete searches of all models of its class have shown the same. Likewise, a method that
+may lack ``@invariant`` is a gap once a search has shown that a step makes it false.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
@@ -14,10 +16,13 @@ from ...spec.lang.model import Holds as ExpectHolds
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.nodes.life_cycle import is_users
+from ...spec.lang.property import invariant
 from ...spec.lang.protocol import methods_of
+from ...spec.lang.source import copy_method, place_class_at, span_of
 from ..answers.evidence import Evidence
+from ..answers.phrases import pluralise
 from ..answers.text_report import describe_blocking_guard
-from ..answers.verdict import Holds, Verdict
+from ..answers.verdict import Holds, Verdict, Violated
 from ..discovery.tla_model import AnyModel
 from ..explore.system import Gap, InitialProperty
 
@@ -37,6 +42,8 @@ def list_silent_gaps(
         advice = "add an `@invariant`; to count states, write `expect=Holds(states=...)`"
         advice = advice if isinstance(model, Model) else "add an INVARIANT to the configuration"
         yield Gap("no property is stated, so nothing was checked", None, advice, entry="properties")
+    if isinstance(model, Model):
+        yield from _list_lost_invariants(model, search)
     if not evidence.complete or evidence.gates is not None or evidence.cut_off:
         return
     silent = _list_silent(evidence)
@@ -58,6 +65,27 @@ def list_silent_gaps(
     for name in (x for x in evidence.vacuous if x in silent):
         advice = "correct the premise, or add a model that meets it"
         yield Gap(f"{name} is vacuous: its premise never holds", None, advice, entry=name)
+
+
+def _list_lost_invariants(model: Model, search: Callable[[Model], Verdict]) -> Iterator[Gap]:
+    """Yield the uncalled methods beside an invariant that are true at first, and false later."""
+    from ..frontend.diagnostics.uncalled_methods import list_unmarked_properties  # noqa: PLC0415  # TLA+ does not need it
+
+    protocol = model.protocol
+    with suppress(SpecError):  # a class has no source text
+        for name in list_unmarked_properties(protocol):
+            method = invariant(copy_method(getattr(protocol, name)))
+            members = {name: method, "__module__": protocol.__module__}
+            with suppress(SpecError, Unsupported):  # outside the language, it is no property
+                marked = type(protocol.__name__, (protocol,), members)
+                place_class_at(marked, protocol)
+                only = replace(model, protocol=marked, properties=[name], expect=None)
+                found = search(replace(only, deadlock=False))
+                if isinstance(found, Violated) and found.steps:
+                    after = pluralise(found.steps, "step")
+                    message = f"{name}() is never called, and is false after {after}"
+                    advice = "write `@invariant` above it, or remove it"
+                    yield Gap(message, span_of(method), advice, entry=name)
 
 
 def _list_silent_in_base(

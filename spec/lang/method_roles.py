@@ -8,7 +8,7 @@ from functools import update_wrapper
 from types import FunctionType
 from typing import Any, TypeVar, cast
 
-__all__ = ["with_role"]
+__all__ = ["copy_function", "with_role"]
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -19,7 +19,7 @@ def with_role(kind: str, f: F) -> F:
     ``Base``."""
     result: Any = f
     if isinstance(result, FunctionType) and (hasattr(result, "__kind__") or _is_borrowed(result)):
-        result = _copy_function(result)
+        result = copy_function(result)
     setattr(result, "__kind__", kind)  # noqa: B010  # read by the front end and by execute
     return cast("F", result)
 
@@ -38,7 +38,7 @@ def _is_borrowed(f: FunctionType) -> bool:
     return "__qualname__" in names and f.__qualname__.rpartition(".")[0] != names["__qualname__"]
 
 
-def _copy_function(f: FunctionType) -> FunctionType:
+def copy_function(f: FunctionType) -> FunctionType:
     result = FunctionType(f.__code__, f.__globals__, f.__name__, f.__defaults__, f.__closure__)
     result.__kwdefaults__ = f.__kwdefaults__
     update_wrapper(result, f)

@@ -303,21 +303,39 @@ def test_a_misspelt_attribute_is_refused(name, code, folder):
     assert (found, "write `most` to override" in said) == (code, code == 65), said
 
 
-@pytest.mark.parametrize(
-    ("base", "use", "code"),
-    [
-        ("lock.Lock", "lock.Lock.force", 15),
-        ("lock.Lock", "# self.force", 15),
-        ("lock.Lock", "self.force(n)", 0),
-        ("object", "self.force(n)", 15),
-    ],
-)
-def test_only_a_call_by_a_variant_excuses_a_step_without_its_decorator(base, use, code, folder):
-    other = f"class Other({base}):\n\n    def use(self, n):\n        pass; {use}\n"
-    (folder / "other.py").write_text(f"import lock\nclass Idle(lock.Lock): ...\n{other}", "utf-8")
-    force = f"    def force(self, n: Node) -> None: require(self.inside[n]); {CLEAR}\nMODELS"
+@pytest.mark.parametrize(("name", "code"), [("force", 15), ("_force", 0)])
+def test_no_other_file_excuses_a_step_without_its_decorator(name, code, folder):
+    other = f"import lock\nclass Other(lock.Lock):\n    def use(self, n): self.{name}(n)\n"
+    (folder / "other.py").write_text(other, "utf-8")
+    force = f"    def {name}(self, n: Node) -> None: require(self.inside[n]); {CLEAR}\nMODELS"
     found, said = run(folder, "check lock.py", "lock.py", [("\n\nMODELS", force)])
-    assert (found, "force() is never called" in said) == (code, code == 15), said
+    assert (found, "call it `_force`" in said) == (code, code == 15), said
+
+
+@pytest.mark.parametrize(
+    ("name", "test", "code"),
+    [
+        ("stays_empty", "not any(self.inside[m] for m in Node)", 15),
+        ("is_empty", "not any(self.inside[m] for m in Node)", 0),
+        ("taken", "any(self.inside[m] for m in Node)", 0),
+        ("few", "sum(self.inside[m] for m in Node) < 2", 0),
+    ],
+    ids=["false later", "named as a helper", "false at first", "always true"],
+)
+def test_a_forgotten_invariant_is_a_gap_if_a_step_breaks_it(name, test, code, folder):
+    method = f"    def {name}(self) -> bool: return {test}\nMODELS"
+    found, said = run(folder, "check lock.py", "lock.py", [("\n\nMODELS", method)])
+    assert (found, said.count(f"{name}() is never called")) == (code, 1), said
+    assert ("is false after 1 step" in said) == (code == 15)
+
+
+@pytest.mark.parametrize(("order", "code"), [((0, 1, 2), 0), ((0, 2, 1), 15)])
+def test_a_log_whose_clock_contradicts_its_order_gets_no_pass(order, code, folder):
+    steps = ("enter", "n1"), ("leave", "n1"), ("enter", "n2")
+    lines = [json.dumps({"step": steps[i][0], "with": {"n": steps[i][1]}, "at": i}) for i in order]
+    (folder / "log.ndjson").write_text("\n".join(['{"spec": "lock.py"}', *lines, ""]), "utf-8")
+    found, said = run(folder, "conform log.ndjson")
+    assert (found, "log.ndjson:4: `at` decreases" in said) == (code, code == 15), said
 
 
 @pytest.mark.parametrize(("state", "code"), [("{}", 15), ('{"inside": {"n1": false}}', 0)])
@@ -353,6 +371,58 @@ def test_an_invariant_is_owed_in_each_setting(other, code, folder):
         f"Model(name='few', protocol=Counter, constants={{{other}}}, properties=['natural'])]"
     )
     (folder / "count.py").write_text(FLAGGED_COUNTER + models, "utf-8")
+    found, said = run(folder, "check count.py")
+    is_reported = "no model with the setting of `few` selects small" in said
+    assert (found, is_reported) == (code, code == 15), said
+
+
+LIMITED = """
+from ballotproof import *
+class P(Sort): ...
+@record
+class Tick: ...
+class Counter(Protocol):
+    n: int
+    up: Volatile[Map[P, bool]]
+    net: Network[Tick]
+    {name} = Const[int]()
+    def init(self) -> None: self.n = 0; self.up = fill(P, True); self.net = Network()
+    @action
+    def send(self) -> None: require(self.n == 0); self.n = 1; self.net.send(Tick())
+    @action
+    def step(self, m: Tick) -> None: require({guard}); self.net.receive(m); self.n += 1
+    @constraint
+    def short(self) -> bool: return self.n < {bound}
+    @invariant
+    def natural(self) -> bool: return self.n >= 0
+    @invariant
+    def small(self) -> bool: return self.n < 9
+SAME = dict(protocol=Counter, sizes={{P: 1}})
+MODELS = [
+    Model(name="all", **SAME, constants=dict({name}=3), {first}),
+    Model(name="few", **SAME, constants=dict({name}={value}), properties=["natural"], {second}),
+]
+"""
+BAG = "network=BagNetwork(1)"
+SETTINGS = {
+    "higher limit": ({"value": 4}, 15),
+    "lower limit": ({"value": 2}, 0),
+    "no limit": ({"value": 2, "guard": "self.n != self.most"}, 15),
+    "named as a bound": ({"value": 4, "name": "max_n", "guard": "self.n < self.max_n"}, 0),
+    "in a constraint": ({"value": 4, "guard": "self.n > 0", "bound": "self.most"}, 0),
+    "set": ({"first": BAG}, 15),
+    "bag": ({"second": BAG}, 0),
+    "lossy": ({"first": BAG, "second": "network=BagNetwork(1, loses=True)"}, 15),
+    "restarts": ({"second": "restarts=1"}, 15),
+    "no restarts": ({"first": "restarts=1"}, 0),
+}
+
+
+@pytest.mark.parametrize(("changes", "code"), SETTINGS.values(), ids=SETTINGS)
+def test_a_setting_has_the_parameters_and_faults_but_no_bounds(changes, code, folder):
+    usual = {"name": "most", "guard": "self.n < self.most", "bound": 5, "value": 3}
+    text = LIMITED.format(**{**usual, "first": "", "second": "", **changes})
+    (folder / "count.py").write_text(text, "utf-8")
     found, said = run(folder, "check count.py")
     is_reported = "no model with the setting of `few` selects small" in said
     assert (found, is_reported) == (code, code == 15), said

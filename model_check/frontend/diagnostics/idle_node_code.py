@@ -23,7 +23,7 @@ from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.source import annotated_names, class_ast, method_ast, name_span, span_in, tree_of
 from ...explore.system import Gap, Mistake, Note, Remark
 from .lost_effects import warn_of_lost_effects
-from .unchecked_code_warnings import is_called_by_sibling_variant, is_used_in_sibling_file
+from .unchecked_code_warnings import is_used_in_sibling_file
 
 __all__ = ["is_misspelt", "warn_of_idle_node_code"]
 
@@ -69,8 +69,9 @@ def is_misspelt(name: str, inherited: str) -> bool:
     return likeness >= MISSPELT or sorted(name) == sorted(inherited)
 
 
-def _is_used_nearby(name: str, file: str, *, in_siblings: bool = True) -> bool:
-    """Whether the file or a neighbour, such as a test or a proof, reads such an attribute."""
+def _is_used_nearby(name: str, file: str, *, in_siblings: bool = False) -> bool:
+    """Whether the file reads such an attribute. A neighbour, such as a test, may silence a note,
+    but never a gap."""
     reads = (x for x in ast.walk(tree_of(file)) if isinstance(x, ast.Attribute))
     is_read = any(x.attr == name and ast.unparse(x.value) != "super()" for x in reads)
     return is_read or (in_siblings and is_used_in_sibling_file(rf"\.{name}\b", Path(file)))
@@ -111,12 +112,11 @@ def _warn_of_members(
                 is_override = f"super().{name}(" in ast.unparse(member)
                 is_callback = not is_override and may_be_called_back(role, name, named)
                 is_typo = meant is not None and meant not in vars(cls) and is_misspelt(name, meant)
-                is_advice = not (is_typo or is_override or handler or is_of_cluster)
+                is_combined = _is_of_another_feature(role, name)
+                is_advice = not (is_typo or is_override or handler or is_of_cluster or is_combined)
                 if is_callback or _is_used_nearby(name, file, in_siblings=is_advice):
                     continue
-                if not is_typo and is_called_by_sibling_variant(cls, name):
-                    continue
-                if is_combined := _is_of_another_feature(role, name):
+                if is_combined:
                     advice = "to check it, add the feature that calls it to the bases"
                 elif handler:
                     advice = f"rename it to {handler}, which the host calls"
@@ -165,9 +165,7 @@ def _warn_of_constants(role: type[Any], cls: type[Any]) -> Warnings:
     for statement in tree.body:
         match statement:
             case ast.Assign([ast.Name(name)]) | ast.AnnAssign(ast.Name(name)):
-                if name in theirs - read and not is_used_in_sibling_file(
-                    rf"\b{name}\b", Path(file)
-                ):
+                if name in theirs - read:
                     yield Gap(
                         f"{name} has no effect", span_in(file, statement), OWN_CONSTANT, entry=name
                     )

@@ -9,10 +9,21 @@ import ast
 from collections.abc import Collection, Iterator
 from typing import Any
 
+from ....spec.lang.nodes.description import is_layer
+from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.protocol import Protocol, field_names
-from ....spec.lang.source import annotated_names, method_ast, methods_in_class_body
+from ....spec.lang.source import (
+    annotated_names,
+    class_ast,
+    method_ast,
+    methods_in_class_body,
+    tree_of,
+)
 
-__all__ = ["has_result", "is_meant_to_run"]
+__all__ = ["has_result", "is_meant_to_run", "list_unmarked_properties"]
+
+OF_HELPER = ("_", "is_", "has_", "can_", "may_")
+"""How the name of a helper usually begins."""
 
 
 def has_result(method: ast.AST) -> bool:
@@ -49,6 +60,25 @@ def is_meant_to_run(
         return has_guard or bool(fields & _list_changed(tree) - changed)
     read = {y for x in running for y in _list_read(x)}
     return is_test and bool(fields & changed & _list_read(tree) - read)
+
+
+def list_unmarked_properties(protocol: type[Any]) -> Iterator[str]:
+    """Yield the methods that may lack ``@invariant``: each has the signature of one, stands next to
+    one, and is never called. Only a search can show that this matters."""
+    classes = [x for x in protocol.__mro__ if is_users(x) and not is_layer(x)]
+    for cls in classes:
+        methods = methods_in_class_body(cls)
+        kinds = [getattr(x, "__kind__", None) for x in methods.values()]
+        for i, (name, method) in enumerate(methods.items()):
+            if kinds[i] or "invariant" not in kinds[max(i - 1, 0) : i + 2]:
+                continue
+            if name.startswith(OF_HELPER) or sum(name in vars(x) for x in protocol.__mro__) > 1:
+                continue
+            tree = method_ast(method)
+            if len(tree.args.args) == 1 and getattr(tree.returns, "id", "") == "bool":
+                nodes = (x for base in classes for x in ast.walk(tree_of(class_ast(base)[0])))
+                if not any(isinstance(x, ast.Attribute) and x.attr == name for x in nodes):
+                    yield name
 
 
 def _list_changed(method: ast.AST) -> set[str]:

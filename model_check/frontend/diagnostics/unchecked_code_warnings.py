@@ -42,7 +42,6 @@ from ..context import ProtocolContext
 from ..declarations import check_methods, is_language_decorator
 
 __all__ = [
-    "is_called_by_sibling_variant",
     "is_used_in_sibling_file",
     "warn_of_method_errors",
     "warn_of_overwritten_model_list",
@@ -116,16 +115,6 @@ def warn_of_method_errors(model: Model) -> Iterator[Remark]:
         declared.errors.raise_if_any()
     except SpecError as errors:
         yield from (Gap(x.message, x.span, x.advice) for x in errors.each)
-
-
-def is_called_by_sibling_variant(cls: type[Any], name: str) -> bool:
-    """Return whether a sibling file calls a method in the body of a class that extends this one, or
-    one of its subclasses in the same file."""
-    members = vars(sys.modules[cls.__module__]).items()
-    heirs = "|".join({cls.__name__, *(key for key, x in members if is_class(x, cls))})
-    header, body = rf"class \w+\([^)]*\b({heirs})\b[^:]*:", r"(?s:(?!\n\S).)*?"
-    call = rf"\b(self|after|super\(\))\.{name}\b"
-    return is_used_in_sibling_file(header + body + call, Path(class_ast(cls)[0]))
 
 
 def is_used_in_sibling_file(pattern: str, file: Path) -> bool:

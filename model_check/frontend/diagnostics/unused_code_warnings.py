@@ -47,7 +47,6 @@ from .impossible_comparisons import warn_of_impossible_comparisons
 from .node_code_warnings import warn_of_node_code
 from .uncalled_methods import has_result, is_meant_to_run
 from .unchecked_code_warnings import (
-    is_called_by_sibling_variant,
     is_used_in_sibling_file,
     warn_of_unchecked_methods,
     warn_of_unchecked_variants,
@@ -222,9 +221,9 @@ def _warn_of_uncalled_helpers(protocol: type[Protocol], parts: list[Part]) -> It
             file = Path(class_ast(cls)[0])
             if meant and meant not in vars(cls) and is_users(cls) and is_misspelt(name, meant):
                 yield Mistake(message, at, advice)
-            elif is_called_by_sibling_variant(cls, name):
-                continue  # a call by a test or by another class does not make it a step
             elif is_users(cls) and is_meant_to_run(protocol, cls, name, uncalled):
+                if "@action" in advice and _is_attribute_used_in_sibling_file(name, file):
+                    advice += f"\nif it is only a helper of other files, call it `_{name}`"
                 yield Gap(message, at, advice, entry=name)
             elif not _is_attribute_used_in_sibling_file(name, file):
                 yield Note(message, at, advice, urgent=is_users(cls) and advice != "remove it")

@@ -9,8 +9,8 @@
 ``with`` gives some of the action's arguments, and ``state`` part of the state after it. ``unseen``
 lists the actions that may happen without a line; the default is none. Lines from several logs (one
 per server) are ordered by ``at``, a logical clock; a line without it has the time of the previous
-line in its file. ``note`` is a free comment and is ignored. Any other key, such as a
-timestamp, is ignored with a note, unless it looks like a misspelt one.
+line in its file, and it must not decrease there. ``note`` is a free comment and is ignored. Any
+other key, such as a timestamp, is ignored with a note, unless it looks like a misspelt one.
 
 A killed server may leave an incomplete last line. That line is skipped and reported: no other
 server can have seen the effect of the step yet.
@@ -72,14 +72,16 @@ class LogLine(msgspec.Struct, rename={"arguments": "with"}):
 
 class MergedLogs(msgspec.Struct):
     """The header and the lines of all files, in order. ``cut`` has the locations of truncated
-    lines, which are skipped. ``notes`` say how the files were converted or reordered.
-    ``ignored`` has the first few of the keys that mean nothing in a log."""
+    lines, which are skipped. ``notes`` say how the files were converted. ``ignored`` has the first
+    few of the keys that mean nothing in a log, and ``disorder`` the first location in each file
+    where the clock decreases."""
 
     head: LogHeader
     lines: list[LogLine]
     cut: list[str]
     notes: list[str] = []
     ignored: list[str] = []
+    disorder: list[str] = []
 
 
 def read_logs(paths: Sequence[Path]) -> MergedLogs:
@@ -92,7 +94,7 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
     heads: list[LogHeader] = []
     lines: list[LogLine] = []
     cut: list[str] = []
-    notes: dict[Path, str] = {}
+    disorder: dict[Path, str] = {}
     ignored: set[str] = set()
     for path in paths:
         found = JsonObjectReader(
@@ -114,7 +116,7 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
             else:
                 lines.append(_parse_line({"at": clock, **used}, place))
                 if lines[-1].at < clock and len(lines) > first + 1:
-                    notes.setdefault(path, f"{place}: `at` decreases, so this file is reordered")
+                    disorder.setdefault(path, place)
                 clock = lines[-1].at
         if found.cut is not None:
             cut.append(f"{path}:{found.cut}")
@@ -129,7 +131,8 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
         if msgspec.structs.replace(head, place=heads[0].place) != heads[0]:
             raise UsageError(f"{head.place}: this header differs from the one at {heads[0].place}")
     lines.sort(key=lambda line: line.at)
-    return MergedLogs(heads[0], lines, cut, [*notes.values()], sorted(ignored)[:MOST_NAMED])
+    named = sorted(ignored)[:MOST_NAMED]
+    return MergedLogs(heads[0], lines, cut, ignored=named, disorder=[*disorder.values()])
 
 
 def _is_header(raw: dict[str, Any]) -> bool:

@@ -198,10 +198,10 @@ def _list_unselected(selection: Selection) -> Iterator[Gap]:
 
 def _list_other_settings(own: Sequence[Model], takers: Sequence[Model], name: str) -> Iterator[Gap]:
     """Yield the models in whose setting none of the ``takers`` of a property is."""
-    from ..variant_checks.subject import setting_of  # noqa: PLC0415  # it imports the stages
-
     for model in (x for x in own if x not in takers):
-        if all(setting_of(x)[1:] != setting_of(model)[1:] for x in takers):
+        from ...rounds.instances import Growth  # noqa: PLC0415  # slow to load
+
+        if not any(map(Growth(model).is_covered_by, takers)):
             message = f"no model with the setting of `{model.name}` selects {name}"
             yield Gap(message, model.span, TO_SELECT, entry=f"{model.protocol.__name__}.{name}")
 

@@ -82,7 +82,7 @@ def test_a_head_alone_is_not_called_explained(tmp_path: Path) -> None:
 def test_a_decreasing_clock_is_reported(tmp_path: Path) -> None:
     file = tmp_path / "s1.ndjson"
     file.write_bytes(HEAD + LAST + FIRST)
-    assert read_logs([file]).notes == [f"{file}:3: `at` decreases, so this file is reordered"]
+    assert read_logs([file]).disorder == [f"{file}:3"]
 
 
 @pytest.mark.parametrize(
