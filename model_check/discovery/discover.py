@@ -25,7 +25,7 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import field, replace
-from itertools import product
+from itertools import chain, product
 from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
@@ -205,6 +205,16 @@ def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
 def read_models_or_proofs_list(module: ModuleType, name: str) -> Any:
     """Return ``MODELS`` or ``PROOFS`` as the module left it: an importer may change the list."""
     return recorded_import_effects(module).lists.get(name) or getattr(module, name, ())
+
+
+def list_imported(module: ModuleType, name: str) -> Sequence[Any]:
+    """Return what ``MODELS`` or ``PROOFS`` had when a module imported that list from the file of
+    its protocols, as ``import *`` does."""
+    listed = vars(module).get(name, ())
+    homes = {sys.modules.get(x.protocol.__module__) for x in listed} - {module}
+    if not any(getattr(home, name, None) is listed for home in homes):
+        return ()
+    return recorded_import_effects(module).received.get(id(listed), listed)
 
 
 def list_subjects(module: ModuleType) -> list[Model | Proof]:
@@ -458,10 +468,8 @@ def _find_models_in_module(
         if is_one_of_several and all(f.is_chosen for f in named):
             return [replace(f, module=f.source) for f in named]
         return named
-    if _has_imported_models(module):
-        models = [
-            f for f in models if f.model.protocol in protocols or _is_model_defined_in(module, f)
-        ]
+    imported = {id(x) for x in list_imported(module, "MODELS") if x.protocol not in protocols}
+    models = [f for f in models if id(f.model) not in imported]
     if not protocols and not models:
         if project and node_classes_in(module):
             return []  # its cluster may be in another file
@@ -509,24 +517,6 @@ def _choose_models(
                 continue
         if is_instance or not listed or protocol in leaves_of(protocols):  # or it is a gap
             yield from found
-
-
-def _has_imported_models(module: ModuleType) -> bool:
-    """Whether a module's MODELS came from another module through a star import."""
-    models = vars(module).get("MODELS", ())
-    homes = {sys.modules.get(m.protocol.__module__) for m in models}
-    return any(home not in (None, module) and vars(home).get("MODELS") is models for home in homes)
-
-
-def _is_model_defined_in(module: ModuleType, found: FoundModel) -> bool:
-    """Whether a module has itself added this model to the list that it imported."""
-    if (effects := recorded_import_effects(module)).lists:
-        received = effects.received.get(id(vars(module)["MODELS"]), ())
-        return not any(found.model is x for x in received)
-    span, file = found.model.span, getattr(module, "__file__", None)
-    return (
-        span is not None and file is not None and Path(span.file).resolve() == Path(file).resolve()
-    )
 
 
 def own_or_inherited_models(
@@ -636,16 +626,13 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
         return value
     if is_node_class(value):
         return _clusters_for(value)[0]
-    for node in node_classes_in(module) if value is None else ():
-        if name.endswith(f"{node.__name__}Cluster") and _clusters_for(node)[0].__name__ == name:
-            return _clusters_for(node)[0]
-    for implied in protocols_in(module) if value is None else ():
-        if implied.__name__ == name:
-            return implied
-    if value is None and (cluster := _find_monitored_cluster(module, name)):
-        return cluster
     if value is not None:
         raise Diagnostic.NOT_A_PROTOCOL.error(span_of_model_list(module), name=name)
+    nodes = (x for x in node_classes_in(module) if name.endswith(f"{x.__name__}Cluster"))
+    implied = chain((_clusters_for(x)[0] for x in nodes), protocols_in(module))
+    found = next((x for x in implied if x.__name__ == name), None)
+    if found := found or _find_monitored_cluster(module, name):
+        return found
     known = [p.__name__ for p in protocols_in(module)]
     there = f"its protocols are {', '.join(known)}" if known else "it has no protocols"
     raise UsageError(f"{place} has no protocol {name}{did_you_mean(name, known)}; {there}")
@@ -655,10 +642,8 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
 def import_file(file: Path) -> ModuleType:
     """Import one of several files. **Errors** SpecError; UsageError, also if Python confuses it, or
     a file that it imports, with another of the same name, or if one file changes another."""
-    for name, neighbour in local_imports(file):
-        refuse_module_name_clash(
-            name, neighbour
-        )  # or the import may fail, for a reason that is none
+    for name, neighbour in local_imports(file):  # or the import may fail, for no visible reason
+        refuse_module_name_clash(name, neighbour)
     module = import_target(str(file))[1]
     for name, path in [(module.__name__, file), *local_imports(file)]:
         refuse_module_name_clash(name, path)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import fnmatch
-import sys
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from types import ModuleType
@@ -22,6 +21,7 @@ from .discover import (
     FoundProof,
     example_modules,
     import_target,
+    list_imported,
     matches_module,
     own_or_inherited_models,
     read_models_or_proofs_list,
@@ -30,7 +30,6 @@ from .discover import (
     span_of_model_list,
     split_target,
 )
-from .import_effects import recorded_import_effects
 from .importing import PROOFS, PROVED_BY_RULES, import_by_name
 from .protocols import protocols_in
 
@@ -81,7 +80,8 @@ def find_proofs(target: str, *, keep_imported: bool = False) -> list[FoundProof]
         shown, module = import_target(left)
         proofs = _read_and_validate_proofs(module, shown)
         is_named = slug or any(name in _protocol_and_proof_class_names(p) for p in proofs)
-        if not (keep_imported or is_named) and _has_only_imported_proofs(module, proofs):
+        is_imported = len(list_imported(module, "PROOFS")) == len(proofs)
+        if is_imported and protocols_in(module) and not (keep_imported or is_named):
             proofs = []
         proofs += find_written_arguments(module, shown, proofs, name)
         chosen = [
@@ -159,19 +159,6 @@ def proof_of_lemmas(lemmas: type[Protocol], models: Sequence[Model] = ()) -> Pro
     beside = {id(x): x for cls in (lemmas, of) for x in list_in_file_of(cls, "MODELS", Model)}
     found = own_or_inherited_models(of, "", [FoundModel("", x) for x in beside.values()])
     return build_proof_of_lemmas(lemmas, models or [x.model for x in found])
-
-
-def _has_only_imported_proofs(module: ModuleType, proofs: Sequence[FoundProof]) -> bool:
-    """Whether a module defines protocols, but has its PROOFS unchanged from another module."""
-    listed = vars(module).get("PROOFS")
-    homes = {sys.modules.get(f.proof.protocol.__module__) for f in proofs}
-    received = recorded_import_effects(module).received.get(id(listed), listed or ())
-    return (
-        bool(protocols_in(module))
-        and module not in homes
-        and len(received) == len(proofs)
-        and any(getattr(home, "PROOFS", None) is listed for home in homes)
-    )
 
 
 def _protocol_and_proof_class_names(found: FoundProof) -> tuple[str, str]:

@@ -29,9 +29,7 @@ __all__ = [
 ]
 
 OURS = re.compile(r"^\s*(?:from\s+|import\s+(?:.*,\s*)?)ballotproof\b", re.MULTILINE)
-LISTS = re.compile(
-    r"^[ \t]*(?:MODELS|PROOFS)(?:\s*(?::[^=\n]*)?\+?=|\.(?:append|extend|insert)\()", re.MULTILINE
-)
+LISTS = ("MODELS", "PROOFS")
 PROTOCOL_BASE = re.compile(
     r"ballotproof\.((spec\.lang\.(\w+\.)*)?(Protocol|Node|Cluster)|(spec\.(?!lang)|examples).+)"
 )
@@ -71,14 +69,9 @@ def _defines_protocol(file: Path, *, with_lemmas: bool = False) -> bool:
     of the bases through its imports. A file that cannot be parsed may define anything."""
     if is_test(file) or not CLASS.search(_read_code(file)) or not imports_ballotproof(file):
         return False
-    try:
-        own = [*ast.walk(ast.parse(file.read_bytes()))]
-    except (SyntaxError, ValueError, RecursionError):
+    if not (own := _list_nodes(file)):
         return True
-    nodes = [*own]
-    for other in _list_imported(file):
-        with suppress(OSError, SyntaxError, ValueError, RecursionError):  # its own check reports it
-            nodes += ast.walk(ast.parse(other.read_bytes()))
+    nodes = [*own, *(x for other in _list_imported(file) for x in _list_nodes(other))]
     origins: dict[str, list[str]] = {}
     for node in (x for x in nodes if isinstance(x, ast.Import | ast.ImportFrom)):
         home = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
@@ -125,32 +118,30 @@ def is_toolbox_copy(file: Path) -> bool:
 
 
 def has_models(file: Path) -> bool:
-    """Whether a file defines a list ``MODELS`` or ``PROOFS`` of ours. It may take ``Model`` from an
-    installed package."""
-    return defines_model_list(file) and (
-        imports_ballotproof(file) or bool(PROTOCOL_ARGUMENT.search(_read_code(file)))
-    )
+    """Whether a file defines a list ``MODELS`` or ``PROOFS`` of ours; unrelated projects use these
+    names too. It may take ``Model`` from an installed package."""
+    text = _read_text(file)
+    if not any(x in text for x in LISTS):
+        return False
+    if not (imports_ballotproof(file) or PROTOCOL_ARGUMENT.search(_read_code(file))):
+        return False
+    nodes = _list_nodes(file)
+    return not nodes or any(_find_changed_name(x) in LISTS for x in nodes)
+
+
+def _find_changed_name(node: ast.AST) -> str | None:
+    match node:
+        case ast.Name(name, ast.Store()) | ast.alias(_, name):
+            return name
+        case ast.Attribute(ast.Name(name), "append" | "extend" | "insert"):
+            return name
+        case _:
+            return None
 
 
 def has_matching_cfg_file(module: Path) -> bool:
     """Whether a TLA+ module has a .cfg file of the same name."""
     return module.with_suffix(".cfg").is_file()
-
-
-def defines_model_list(file: Path) -> bool:
-    """Whether a file defines ``MODELS`` or ``PROOFS``; unrelated projects use these names too."""
-    text = _read_code(file)
-    if LISTS.search(text):
-        return True
-    if "MODELS" not in text and "PROOFS" not in text:
-        return False
-    try:  # any other form of assignment
-        nodes = list(ast.walk(ast.parse(file.read_bytes())))
-    except (SyntaxError, ValueError, RecursionError):
-        return False
-    names = {x.id for x in nodes if isinstance(x, ast.Name) and isinstance(x.ctx, ast.Store)}
-    aliases = {x.asname for x in nodes if isinstance(x, ast.alias)}
-    return any(x in names or x in aliases for x in ("MODELS", "PROOFS"))
 
 
 def imports_ballotproof(file: Path) -> bool:
@@ -190,21 +181,24 @@ def local_imports(file: Path, others: Sequence[Path] = ()) -> Iterator[tuple[str
                             yield ".".join(parts), found
 
 
+def _read_text(file: Path) -> str:
+    """A file in UTF-16 is recognised too, so that its check reports the encoding."""
+    with suppress(OSError):
+        return file.read_text(encoding="utf-8-sig", errors="ignore").replace("\0", "")
+    return ""
+
+
 def _read_code(file: Path) -> str:
-    """Read a file without its triple-quoted strings. A file in UTF-16 is recognised too, so that
-    its encoding is reported and the file is not skipped."""
-    try:
-        text = file.read_text(encoding="utf-8-sig", errors="ignore").replace("\0", "")
-    except OSError:
-        return ""
-    bare = STRINGS.sub("", text)
-    if LISTS.search(text) and not LISTS.search(bare):  # in a string, or behind an unclosed one
-        try:
-            names = {node.id for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Name)}
-        except SyntaxError:
-            return text
-        return text if names & {"MODELS", "PROOFS"} else bare
+    """Read a file without its triple-quoted strings, unless an unclosed one hides its imports."""
+    bare = STRINGS.sub("", text := _read_text(file))
     return bare if OURS.search(bare) else text
+
+
+def _list_nodes(file: Path) -> list[ast.AST]:
+    """Return the nodes of a file's syntax tree; none if it cannot be parsed."""
+    with suppress(OSError, SyntaxError, ValueError, RecursionError):
+        return [*ast.walk(ast.parse(file.read_bytes()))]
+    return []
 
 
 def list_project_files(name: str, suffix: str = ".py") -> list[Path]:
