@@ -26,7 +26,7 @@ from ..answers.verdict import Holds, Verdict, Violated
 from ..discovery.tla_model import AnyModel
 from ..explore.system import Gap, InitialProperty
 
-__all__ = ["list_silent_gaps"]
+__all__ = ["list_lost_invariants", "list_silent_gaps"]
 
 
 def list_silent_gaps(
@@ -43,7 +43,7 @@ def list_silent_gaps(
         advice = advice if isinstance(model, Model) else "add an INVARIANT to the configuration"
         yield Gap("no property is stated, so nothing was checked", None, advice, entry="properties")
     if isinstance(model, Model):
-        yield from _list_lost_invariants(model, search)
+        yield from list_lost_invariants(model, search)
     if not evidence.complete or evidence.gates is not None or evidence.cut_off:
         return
     silent = _list_silent(evidence)
@@ -67,7 +67,7 @@ def list_silent_gaps(
         yield Gap(f"{name} is vacuous: its premise never holds", None, advice, entry=name)
 
 
-def _list_lost_invariants(model: Model, search: Callable[[Model], Verdict]) -> Iterator[Gap]:
+def list_lost_invariants(model: Model, search: Callable[[Model], Verdict]) -> Iterator[Gap]:
     """Yield the uncalled methods beside an invariant that are true at first, and false later."""
     from ..frontend.diagnostics.uncalled_methods import list_unmarked_properties  # noqa: PLC0415  # TLA+ does not need it
 

@@ -10,6 +10,7 @@ Temporal Model Checking" (FMSD 2001).
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import chain
 from typing import TYPE_CHECKING
 
@@ -19,7 +20,9 @@ from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.restriction import IMPORTED_FROM
 from ..answers.evidence import Evidence
+from ..answers.verdict import Verdict
 from ..discovery.discover import SPEC, FoundProof
+from ..explore.search import Limits
 from ..explore.system import OUT_OF_TIME, Gap, Note, Remark
 from ..frontend.diagnostics.unchecked_code_warnings import (
     warn_of_overwritten_model_list,
@@ -32,6 +35,8 @@ from ..frontend.diagnostics.unused_code_warnings import (
 from ..ir.walk import fields_read
 from ..support.time_limit import Deadline
 from .misspelt_strings import warn_of_misspelt_strings
+from .options import Options
+from .silent_passes import list_lost_invariants
 from .tautologies import warn_of_tautologies
 
 if TYPE_CHECKING:
@@ -141,8 +146,17 @@ def _warn_of_vacuous_properties(
                 entry=name,
             )
     for model in proof.instances[:1]:
+        yield from list_lost_invariants(replace(model, protocol=proof.of), _search_briefly)
         yield from warn_of_misspelt_strings(model)
         yield from warn_of_tautologies(model, [x for x in conditions.goals if x not in unmet])
+
+
+def _search_briefly(model: Model) -> Verdict:
+    from ..checking.check import check  # noqa: PLC0415  # rarely needed
+    from .budgets import budget_of  # noqa: PLC0415  # likewise
+
+    budget = budget_of(model, Options())
+    return check(model, limits=Limits(states=budget.states), work_limit=budget.work)
 
 
 def _is_written_for_other_nodes(protocol: type, name: str) -> bool:

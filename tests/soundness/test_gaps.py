@@ -329,6 +329,14 @@ def test_a_forgotten_invariant_is_a_gap_if_a_step_breaks_it(name, test, code, fo
     assert ("is false after 1 step" in said) == (code == 15)
 
 
+def test_a_proof_does_not_overlook_a_forgotten_invariant(folder):
+    method = "    def empty(self) -> bool: return not any(self.inside[m] for m in Node)\nMODELS"
+    code, said = run(folder, "prove lock.py", "lock.py", [("\n\nMODELS", method)])
+    assert (code, "is false after 1 step" in said) == (15, True), said
+    waiver = 'WAIVED = {"Lock.empty": "a test calls it"}'
+    assert run(folder, "prove lock.py", "lock.py", more=waiver)[0] == 0
+
+
 @pytest.mark.parametrize(("order", "code"), [((0, 1, 2), 0), ((0, 2, 1), 15)])
 def test_a_log_whose_clock_contradicts_its_order_gets_no_pass(order, code, folder):
     steps = ("enter", "n1"), ("leave", "n1"), ("enter", "n2")
