@@ -210,7 +210,7 @@ def read_models_or_proofs_list(module: ModuleType, name: str) -> Any:
 def list_imported(module: ModuleType, name: str) -> Sequence[Any]:
     """Return what ``MODELS`` or ``PROOFS`` had when a module imported that list from the file of
     its protocols, as ``import *`` does."""
-    listed = vars(module).get(name, ())
+    listed: Sequence[Any] = vars(module).get(name, ())
     homes = {sys.modules.get(x.protocol.__module__) for x in listed} - {module}
     if not any(getattr(home, name, None) is listed for home in homes):
         return ()
