@@ -153,15 +153,16 @@ def test_a_record_is_not_taken_for_another_with_the_same_fields(
     assert code == expected, output
 
 
-def test_logs_of_several_servers(tmp_path: Path) -> None:
-    """One file for each, ordered by the clock, wherever the lines stand."""
+@pytest.mark.parametrize(("order", "code"), [((0, 1, 3, 4), 0), ((4, 3, 1, 0), 15)])
+def test_logs_of_several_servers(order: tuple[int, ...], code: int, tmp_path: Path) -> None:
+    """One file for each, merged by the clock, which must not decrease in a file."""
     lines = [{**line, "at": n} for n, line in enumerate(ELECTION)]
     one, two = tmp_path / "s1.ndjson", tmp_path / "s2.ndjson"
     write = msgspec.json.encode
-    one.write_bytes(b"\n".join(map(write, [HEAD, lines[4], lines[3], lines[1], lines[0]])))
+    one.write_bytes(b"\n".join(map(write, [HEAD, *(lines[i] for i in order)])))
     two.write_bytes(b"\n".join(map(write, [HEAD, lines[2]])))
     result = CliRunner().invoke(main, ["conform", str(one), str(two)])
-    assert result.exit_code == 0, result.output
+    assert result.exit_code == code, result.output
 
 
 @pytest.mark.parametrize(
