@@ -36,6 +36,7 @@ __all__ = [
     "Impact",
     "Replayed",
     "Trial",
+    "holds_at_node",
     "impact_in_step",
     "replay_step",
     "retake_steps",
@@ -172,6 +173,13 @@ def retake_steps(steps: Sequence[Step], before: Mapping[Any, Any], kept: str = "
             trials.append(Trial(recorder.sent, recorder.effects, format_fields(node)))
         return trials
     return []
+
+
+def holds_at_node(stored: Any, test: str, universe: Any) -> bool:
+    """Call a method without arguments on a node of a state. Return False if that fails."""
+    with suppress(Exception, SystemExit), _without_side_effects(), universe:
+        return bool(getattr(_revive(stored), test)())
+    return False
 
 
 def _revive(stored: Any) -> Any:

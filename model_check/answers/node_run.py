@@ -209,6 +209,13 @@ class NodeRun:
         classes = dict.fromkeys(map(type, self.nodes[0].values()))
         return [[me for me, x in self.nodes[0].items() if type(x) is cls] for cls in classes]
 
+    def list_leaders(self, number: int) -> list[Any]:
+        return [
+            me
+            for me, cells in self.cells[number].items()
+            if any(isinstance(x.value, Enum) and x.value.name == "LEADER" for x in cells.values())
+        ]
+
     def list_changing_fields(self, role: list[Any]) -> list[str]:
         """Return the fields of these nodes that some step changes. If ``on_start`` creates an
         object, such as a library's server, the first values of its fields are no change."""

@@ -8,6 +8,7 @@ from pathlib import Path
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_cluster
+from ..answers.figure_labels import spell_out
 from ..answers.node_counterexample import study_counterexample
 from ..answers.paper_figure import draw_rounds, render_figure_as_svg, render_figure_as_tikz
 from ..answers.text_report import ModelResult
@@ -38,7 +39,7 @@ def write_figure(file: str, result: ModelResult) -> bool:
     violations = () if result.outcome is None else violations_of(result.outcome.verdict)
     for counterexample in (x.counterexample for x in violations):
         if counterexample.behaviour is not None and isinstance(model, Model):
-            verdict = f"{counterexample.claim.name} is violated"
+            verdict = f"violated property: {spell_out(counterexample.claim.name)}"
             figure = draw_rounds(study_counterexample(counterexample, model), verdict)
             write_file(path, RENDERERS[path.suffix.lower()](figure))
             return True

@@ -86,7 +86,7 @@ class _MeteredCluster(NodeCluster):
         self.delays: dict[tuple[int, int], Any] = {}
         """Those that are not 1 ms. They may have fractions, and then so has ``now``."""
         self.retry_ms = RETRY_MS
-        self.last_set: dict[tuple[int, Any], SetTimer] = {}
+        self.last_set: dict[tuple[int, Any], SetTimer[Any]] = {}
         self.may_refuse = any(map(uses_require, roles_of(model.protocol)))
         roles: Any = [Role(model, x) for x in roles_of(model.protocol)]
         each = tuple(role for role in roles for _ in role.types.id)
@@ -326,7 +326,7 @@ class _Experiments:
         """Move the nodes of each role to the sites, in order, and time the clients there. The
         delays grow gradually, since a sudden gap between heartbeats could depose the leader."""
         cluster, ms = self._cluster, sites.one_way_ms
-        homes = [sites.of_nodes[[*type(x)].index(x)] for x in cluster.code.ids]
+        homes = [sites.of_nodes[cluster.roles[:n].count(x)] for n, x in enumerate(cluster.roles)]
         costs.placement = [f"{render(x)} in {homes[n]}" for x, n in cluster.code.places.items()]
         costs.leader = costs.placement[self._leader] if self._has_leader else ""
         cluster.steps_taken = count()

@@ -8,7 +8,11 @@ from xml.etree import ElementTree
 import pytest
 
 from ballotproof.model_check.answers.paper_figure import (
+    CALL_TINT,
     COLUMN,
+    FAINT,
+    LEASE_TINTS,
+    MARK,
     Figure,
     Label,
     render_figure_as_svg,
@@ -16,6 +20,7 @@ from ballotproof.model_check.answers.paper_figure import (
 )
 
 from ...docs.command import run_here
+from ...docs.pages import ROOT
 
 BUG = "broken.node_raft_no_up_to_date_check/3-servers-2-terms"
 ODD = Figure(400, 20, [Label(0, 4, "\\end{x} 100% & $a_b^c ~#<ü>")])
@@ -39,8 +44,9 @@ def test_the_svg_has_the_logs_and_the_changed_method(tmp_path):
     root = ElementTree.parse(tmp_path / "run.svg").getroot()
     texts = [x.text for x in root if x.text]
     assert float(root.get("width").removesuffix("pt")) <= COLUMN
-    assert {"1 c1", "2 c1", "current_term", "log"} <= {*texts}
-    assert "is_up_to_date returns True; Raft returns False" in " ".join(texts)
+    assert {"1 c1", "2 c1", "current term", "log"} <= {*texts}
+    assert "request vote (term 2)" in " ".join(texts)
+    assert "departs from Raft: is up to date" in " ".join(texts)
 
 
 @pytest.mark.slow
@@ -75,7 +81,7 @@ def test_a_paxos_variant_has_its_slots_its_field_and_its_messages(tmp_path):
     texts = [x.text for x in ElementTree.parse(tmp_path / "run.svg").getroot() if x.text]
     assert {"accepted", "trusted"} <= {*texts}
     assert len({x[-2:] for x in texts if re.fullmatch(r"\d\.n\d c\d", x)}) == 2
-    assert any(re.match(r"n\d->n\d Accept\(", x) for x in texts)
+    assert any(re.match(r"accept \(ballot \d\.n\d, slot 1, command c\d\)", x) for x in texts)
 
 
 def test_a_users_text_stays_text_in_svg():
@@ -154,7 +160,29 @@ MODELS = [Model(name="m", protocol=Alone, sizes={Id: 2, Command: 2},
 def test_a_figure_shows_both_leaders_and_their_conflicting_entries(tmp_path):
     (tmp_path / "rivals.py").write_text(RIVALS, "utf-8")
     assert run_here(["check", "rivals.py", "--no-grow", "--figure", "run.svg"], tmp_path)[0] == 12
-    boxes = [x.attrib for x in ElementTree.parse(tmp_path / "run.svg").getroot() if x.get("stroke")]
-    leaders = [(x["x"], float(x["y"])) for x in boxes if x["fill"] == "#FFFFFF"]
-    assert any((x, y + 12) in leaders for x, y in leaders)  # in adjacent rows of one panel
-    assert len({x["fill"] for x in boxes if x["stroke"] != "#000000"}) == 2
+    shapes = ElementTree.parse(tmp_path / "run.svg").getroot()
+    (a, b), (c, d) = list_bars(shapes, FAINT)
+    assert max(a, c) < min(b, d)
+    assert len({x.get("fill") for x in shapes if x.get("stroke") == f"#{MARK}"}) == 2
+
+
+def list_bars(shapes, tint):
+    """Return the top and the bottom of each bar of a colour, without that of the legend."""
+    corners = (x.get("points").split() for x in shapes if x.get("fill") == f"#{tint}")
+    return [[float(y.partition(",")[2]) for y in x[1:3]] for x in corners][:-1]
+
+
+def test_a_stale_read_lies_under_its_lease_and_after_the_write(tmp_path):
+    model = ROOT / "spec/broken/features/lease_reads_forgotten_promise.py" / "2-servers-2-calls"
+    instance = "--size Id=3 --const max_term=2 --const max_log=2 --const max_calls=3"
+    instance += " --const ticks_ms=300,500 --const max_time_ms=800"
+    steps = "aSbScSaW.300cTa5c6cRc8a9b9aW.500c11cTb14.1c15bXaTb18a19aR.1b21a22cR"
+    words = ["check", str(model), *instance.split(), "--run", steps, "--figure", "run.svg"]
+    assert run_here(words, tmp_path)[0] == 12
+    shapes = ElementTree.parse(tmp_path / "run.svg").getroot()
+    texts = {x.text for x in shapes if x.text}
+    assert {"a client asks s3: read", "grant (term 1)", "s3 replies none", "has lease"} <= texts
+    assert not any(re.search(r"_|=|None|\w\(", x) for x in texts)
+    write, read = list_bars(shapes, CALL_TINT)
+    (promise,), (lease,) = (list_bars(shapes, x) for x in LEASE_TINTS[:2])
+    assert promise[0] < lease[0] < promise[1] < write[0] < write[1] < read[0] < read[1] < lease[1]
