@@ -29,7 +29,7 @@ from .handler_replay import Departure, Impact, impact_in_step
 from .node_run import NodeRun
 from .variant_change import VariantChange, change_of, describe_difference
 
-__all__ = ["Cause", "find_cause", "find_cause_in_run"]
+__all__ = ["Cause", "find_cause", "find_cause_in_run", "find_first_harm"]
 
 
 class Cause(msgspec.Struct, frozen=True, kw_only=True):
@@ -101,6 +101,16 @@ def find_cause_in_run(run: NodeRun) -> Cause | None:
         line=departure.line,
         difference=departure.difference,
     )
+
+
+def find_first_harm(run: NodeRun, cause: Cause) -> Cause:
+    """Return the record for the first step in which the decisive method lets a node output
+    something, such as the early commit of Figure 8. A later output only contradicts that one."""
+    for number, each in enumerate(run.departures[: cause.step or 0]):
+        for x in (x for x in each if x.subject == cause.method and any(run.list_results(number))):
+            if _impact(run, number, x) is Impact.PLAIN:
+                return msgspec.structs.replace(cause, step=number, difference=x.difference)
+    return cause
 
 
 def _find_only_helper(change: VariantChange, name: str) -> FunctionType | None:

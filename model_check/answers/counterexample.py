@@ -125,8 +125,9 @@ class Behaviour:
         """Whether this is a behaviour of a cluster of node code."""
         return is_cluster_state(self.initial)
 
-    def text(self, paint: Colouriser = PLAIN) -> list[str]:
-        """Return the whole initial state, then the numbered steps, each with what it changed."""
+    def text(self, paint: Colouriser = PLAIN, marked: Mapping[int, str] | None = None) -> list[str]:
+        """Return the whole initial state, then the numbered steps, each with what it changed.
+        ``marked`` has a text to add to some steps."""
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]
@@ -137,6 +138,7 @@ class Behaviour:
         for number, step in enumerate(self.steps, start=1):
             place = step.place
             where = "" if place is None else f"  \\* {shown_path(place.file)}:{place.line}"
+            where += (marked or {}).get(number, "")
             lines.append(f"  {number:>{width}}  {paint('action', step.call())}{where}")
             lines += [f"{indent}| {line}" for line in step.printed]
             changed = self.notation.differences(before, step.state) or ["(nothing changes)"]
@@ -179,6 +181,8 @@ class ViolatedProperty:
     """Whether a property of the kind ``REACHABLE`` is a TLA+ POSTCONDITION."""
     missed: str = field(default="", repr=False)
     """Of a stall on a clock, the sentence that says who misses which goal."""
+    blame: str = field(default="", repr=False)
+    """Of such a stall, the sentence that names the step which causes it, if one is known."""
 
     def with_reasons(self, *reasons: str) -> ViolatedProperty:
         """Return the property with further reasons why it is false."""
@@ -219,6 +223,13 @@ class Counterexample:
         if self.behaviour is None or self.behaviour.loop is None:
             return None
         return len(self.behaviour.steps) - self.behaviour.loop
+
+    @property
+    def is_told_by_headline(self) -> bool:
+        """Whether the first line about the violated property only repeats the verdict."""
+        if self.claim.kind is PropertyKind.LIVENESS:
+            return self.cycle is not None or bool(self.claim.missed)
+        return self.claim.kind not in (PropertyKind.REFINEMENT, PropertyKind.DEADLOCK)
 
     def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Return the steps, followed by the violated property and the reasons."""

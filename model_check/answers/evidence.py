@@ -77,10 +77,8 @@ class ReportOnlyDetails:
     """What the headline adds for a variant: its change is untested, or a violation is auxiliary."""
     notes: tuple[str, ...] = ()
     """Further lines about the search."""
-    sampled: str = ""
-    """The numbers of nodes on which the stage of sampling has passed."""
-    of_method: tuple[str, ...] = ()
-    """The notes that only say how the search works. A short counterexample leaves them out."""
+    of_stages: tuple[str, ...] = ()
+    """The lines of the stages that ran beside the written models."""
     pages: tuple[str, ...] = ()
     """The pages of the manual that explain a failure in the lab."""
     costs: tuple[str, ...] = ()

@@ -25,6 +25,7 @@ __all__ = [
     "liveness_property_names",
     "name_node_classes",
     "name_protocol",
+    "name_subject",
 ]
 
 
@@ -137,6 +138,12 @@ def name_protocol(protocol: type[Protocol]) -> str:
     """Return the name of a protocol for a verdict: ``Voting``, or ``Mine running MyNode``."""
     nodes = " and ".join(name_node_classes(protocol))
     return f"{protocol.__name__} running {nodes}" if nodes else protocol.__name__
+
+
+def name_subject(protocol: type[Protocol]) -> str:
+    """Return the name of a protocol for a sentence: of ``MineCluster``, only its nodes' class."""
+    nodes = name_node_classes(protocol)
+    return next((x for x in nodes if protocol.__name__ == f"{x}Cluster"), protocol.__name__)
 
 
 def _describe_assumptions(model: Model) -> tuple[str, ...]:

@@ -15,19 +15,21 @@ from ...spec.lang.values import Universe
 from ..explore.property_checks import PropertyKind
 from . import terminal
 from .ansi_colours import PLAIN, Colouriser
-from .cause import find_cause_in_run
+from .cause import find_cause_in_run, find_first_harm
 from .counterexample import Behaviour, Counterexample, ViolatedProperty
 from .lost_fields import advise_on_lost_field
 from .node_run import NodeRun
 from .node_values import format_value
-from .round_panels import RoundPanels, join_names, wrap
+from .round_panels import Focus, RoundPanels, join_names, wrap
 from .value_formatting import render
+from .variant_change import describe_difference
 from .violation_explanation import find_witnesses
 
 __all__ = [
     "format_broken_invariant",
     "format_node_counterexample",
     "format_run",
+    "list_read_names",
     "study_counterexample",
 ]
 
@@ -37,25 +39,34 @@ OF_PROGRESS = (PropertyKind.LIVENESS, PropertyKind.DEADLOCK)
 def study_counterexample(counterexample: Counterexample, model: Model | None) -> NodeRun:
     """Return the run of a counterexample, with the fields that its property reads."""
     assert counterexample.behaviour is not None
-    read = _list_read_names(model, counterexample.claim.name)
+    read = list_read_names(model, counterexample.claim.name)
     return NodeRun(counterexample.behaviour, model, read)
 
 
 def format_node_counterexample(
-    counterexample: Counterexample, model: Model | None, paint: Colouriser, width: int
+    counterexample: Counterexample,
+    model: Model | None,
+    paint: Colouriser,
+    width: int,
+    *,
+    is_named: bool = True,
 ) -> list[str]:
-    """The reasons for a failure of progress come last, since the stall follows the steps."""
+    """The verdict has named the property if it ``is_named``. The reasons for a liveness violation
+    come last, since the stall follows the steps."""
     claim, run = counterexample.claim, study_counterexample(counterexample, model)
     has_cluster = model is not None and is_cluster(model.protocol)
     own_fields = description_of(model.protocol).own_fields if model and has_cluster else ()
-    panels = RoundPanels(run, paint, width, own_fields)
+    cause, step = _describe_cause(run)
     head, *_ = counterexample.describe_violated_property_lines()
     reasons, doc = list(claim.because), claim.doc
     is_shipped = model is not None and _is_shipped(getattr(model.protocol, claim.name, None))
     if claim.kind in OF_PROGRESS:
         opening = f"The cluster of {join_names(map(render, run.nodes[0]))} stalls."
+        opening = claim.missed or opening
+        cause[:0] = filter(None, [claim.blame])
+        reasons = [x for x in reasons if x not in (claim.missed, claim.blame)]
         if run.behaviour.stops or claim.kind is PropertyKind.DEADLOCK:
-            reasons += panels.format_waiting()
+            reasons += RoundPanels(run, paint, width).format_waiting()
     elif claim.place is None and doc:  # the lab's clients say what they have seen
         opening, doc = f"{doc.rstrip('.')}.", ""
     else:
@@ -68,12 +79,21 @@ def format_node_counterexample(
     if claim.place is not None and not is_shipped:
         reasons.append(f"stated at {claim.place}")
     parts = [opening.replace("\n", " ")] if len(opening) <= width else opening.split("\n")
-    lines = [paint("bad", x) for part in parts for x in wrap(part, "", "  ", width)]
-    lines += wrap(f"{head}: {doc}" if doc else head, "", "  ", width)
+    cause += [] if claim.kind in OF_PROGRESS else advise_on_lost_field(run)
+    lines = wrap(f"cause: {' '.join(cause)}", "", "  ", width) if cause else []
+    lines += [paint("bad", x) for part in parts for x in wrap(part, "", "  ", width)]
+    if not (is_named and counterexample.is_told_by_headline):
+        lines += wrap(f"{head}: {doc}" if doc else head, "", "  ", width)
+    elif doc:
+        lines += wrap(f"The property says: {doc}", "", "  ", width)
     because = [x for reason in reasons for x in wrap(reason, "  ", "      ", width)]
     if claim.kind not in OF_PROGRESS:
         lines += because
-    lines += ["", *panels.format_rounds()]
+    for focus in Focus:
+        panels = RoundPanels(run, paint, width, own_fields, focus, step)
+        if len(rounds := panels.format_rounds()) <= focus.most_lines:
+            break
+    lines += ["", *rounds]
     omitted = panels.list_omissions()
     note = f"left out: {', '.join(omitted) or 'what never changes'}; see --details"
     lines += [paint("dim", x) for x in wrap(note, "", "  ", width)]
@@ -82,21 +102,17 @@ def format_node_counterexample(
     return lines
 
 
-def describe_cause(counterexample: Counterexample, model: Model | None) -> str:
-    """Say in a sentence or two what has gone wrong, for the end of a long report."""
-    claim, run = counterexample.claim, study_counterexample(counterexample, model)
-    cause, said = find_cause_in_run(run), list[str]()
-    if claim.kind in OF_PROGRESS:
-        said = [f"{claim.name} is violated.", claim.missed or "The cluster stalls after this run."]
-    elif claim.place is None and claim.doc:
-        return f"{claim.doc.rstrip('.')}."
-    elif cause is None or cause.step is None:
-        symptom = _describe_witnesses(counterexample, run, model) or _describe_last_step(run)
-        said = [f"{claim.name} is violated.", *symptom.split()]
-    if cause is not None:
-        text = cause.describe()
-        said.append(text[0].upper() + text[1:] if said else text)
-    return " ".join([*said, *(() if claim.kind in OF_PROGRESS else advise_on_lost_field(run))])
+def _describe_cause(run: NodeRun) -> tuple[list[str], int | None]:
+    """Return the sentences about a variant's change, and the step that has done the harm."""
+    if (cause := find_cause_in_run(run)) is None:
+        return [], None
+    harm = find_first_harm(run, cause)
+    said = [f"{harm.describe_step()}."] if harm.step else []
+    if harm.step != cause.step:
+        said.append(f"The change matters again in step {cause.step}.")
+    if not said or cause.changed != (cause.method,):
+        said.append(describe_difference(cause.variant, cause.base, cause.changed))
+    return said, harm.step
 
 
 def format_broken_invariant(
@@ -122,7 +138,7 @@ def _is_shipped(method: Any) -> bool:
     return getattr(method, "__module__", "").startswith("ballotproof.")
 
 
-def _list_read_names(model: Model | None, name: str) -> set[str]:
+def list_read_names(model: Model | None, name: str) -> set[str]:
     """Return the names in a property, and in the methods of its cluster and nodes that it calls."""
     if model is None:
         return set()
@@ -161,7 +177,7 @@ def _describe_witnesses(counterexample: Counterexample, run: NodeRun, model: Mod
         return ""
     witnesses = _find_witnesses(model, universe, claim.name, run)
     nodes = [me for me in run.nodes[0] if any(x is me for x in witnesses)]
-    read = _list_read_names(model, claim.name)
+    read = list_read_names(model, claim.name)
     facts = list(_describe_outputs(run, witnesses, nodes)) if "outputs" in read else []
     if not facts:
         for me in nodes:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import assert_never
 
@@ -13,8 +14,18 @@ __all__ = ["join_names", "describe_stop_reason", "describe_trace_length", "plura
 
 
 def pluralise(number: int, noun: str) -> str:
-    """Format a number with its noun: ``1 step``, ``3,921 states``."""
-    return f"{number:,} {noun}{'s' * (number != 1)}"
+    """Format a number with its noun.
+
+    >>> (
+    ...     pluralise(1, "step"),
+    ...     pluralise(3921, "state"),
+    ...     pluralise(2, "process"),
+    ...     pluralise(2, "entry"),
+    ... )
+    ('1 step', '3,921 states', '2 processes', '2 entries')
+    """
+    plural = re.sub(r"(?<=[^aeiou])y$", "ie", re.sub(r"(ss|x|sh|(?<!o)ch)$", r"\1e", noun))
+    return f"{number:,} {noun if number == 1 or re.search('[^s]s$', noun) else plural + 's'}"
 
 
 def describe_trace_length(counterexample: Counterexample) -> str:

@@ -51,6 +51,8 @@ class Progress:
         self._last_s = self._told_s = 0.0
         self._phase = self._waiting = ""
         self._shown = False
+        self._answer = ""  # what is known so far
+        self._has_answer_line = False
         self._warned: tuple[str, ...] = ()  # the last warning of unbounded growth
         self._has_notified = False
 
@@ -89,6 +91,12 @@ class Progress:
         self._last_s = now
         self._write_status_line(self._phase, figures())
 
+    def show_answer(self, text: str) -> None:
+        """Show what is known so far above the status line, until the report replaces both."""
+        self._answer = text
+        if self._terminal and not self._quiet:
+            self._write_status_line(self._phase, "")
+
     def print_notes(self, lines: Sequence[str]) -> None:
         """Write lines that stay."""
         if not self._quiet:
@@ -123,9 +131,9 @@ class Progress:
     def clear(self) -> None:
         """Remove the line from the terminal, before something else is written."""
         if self._shown and self._terminal:
-            self._stream.write("\r\x1b[K")
+            self._stream.write("\r\x1b[K" + "\x1b[A\x1b[K" * self._has_answer_line)
             self._stream.flush()
-        self._shown = False
+        self._shown = self._has_answer_line = False
 
     def _write_status_line(self, phase: str, figures: str) -> None:
         total = "" if (share := share_of_command()) is None else f"[{share:3.0%}] "
@@ -133,12 +141,18 @@ class Progress:
             import shutil  # noqa: PLC0415  # only on a terminal
 
             width = shutil.get_terminal_size().columns - 1 - len(total)
+            if self._answer:
+                self.clear()
+                self._stream.write(f"\r\x1b[K{self._answer[:width]}\n")
+                self._has_answer_line = True
             # A long name is cut at the front, since its end distinguishes models.
             room = max(12, width - len(figures) - 2)
             name = phase if len(phase) <= room else "…" + phase[-room + 1 :]
             self._stream.write("\r\x1b[K" + total + f"{name}: {figures}"[:width])
         else:
-            self._stream.write(f"{total}{phase}: {figures}\n")
+            self._stream.write(
+                f"{total}{phase}: {figures}{'; ' * bool(self._answer)}{self._answer}\n"
+            )
         self._stream.flush()
         self._shown = True
 

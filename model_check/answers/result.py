@@ -16,13 +16,14 @@ from ..explore.system import Waiver
 from ..support.output_files import write_file
 from .ansi_colours import PLAIN
 from .cause import find_cause
+from .check_report import format_one_report
 from .counterexample import Behaviour, Counterexample
 from .counterexample_drawing import render_notebook_fragment, render_page, render_svg
 from .expectation import Outcome, outcome_of
 from .json_output import first_counterexample_as_itf_text, violations_of
 from .player import TraceData, build_trace_data
 from .terminal import chart_characters_for, width
-from .text_report import ModelResult, format_full_report, format_warnings
+from .text_report import ModelResult, format_warnings
 from .verdict import ExitCode, Verdict, has_spent_budget, headline, warnings_of
 
 __all__ = ["Result", "build_story", "pair_with_origin"]
@@ -83,7 +84,7 @@ class Result:
         examined = ModelResult(pair_with_origin(self.model), self._outcome)
         marks = chart_characters_for(sys.stdout)
         return "\n".join(
-            format_full_report(examined, PLAIN, width=width(), marks=marks, details=details)
+            format_one_report(examined, PLAIN, width=width(), marks=marks, details=details)
         )
 
     def warn(self) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from enum import IntEnum
 from itertools import groupby
 from typing import Any
 
@@ -16,7 +17,7 @@ from .state_diff import differences
 from .terminal import wrap_words as wrap
 from .value_formatting import is_record, record_fields, render, sort_values
 
-__all__ = ["RoundPanels", "join_names", "wrap"]
+__all__ = ["CAUSE_MARK", "MOST_LINES", "Focus", "RoundPanels", "join_names", "wrap"]
 
 GAP = 2
 """The spaces between two columns."""
@@ -27,19 +28,51 @@ MOST_OMISSIONS = 8
 COLLECTIONS = (set, frozenset, dict, Map, Set)
 WITHOUT_DETAIL = ("tick", "lose", "duplicate")
 """The line of such a step says all that it changes."""
+MOST_LINES = 80
+"""With its verdict and cause, a run of this length fills two screens."""
+CAUSE_MARK = "  <- the cause"
+
+
+class Focus(IntEnum):
+    """How much of a run is shown. Each level is for a run that the one before it makes too long."""
+
+    EVERYTHING = 0
+    CHANGED_NODES = 1
+    """A table before the last has only the nodes that have changed."""
+    LAST_TABLE = 2
+    """There is one table, with the fields that the property or a marked method reads."""
+    KEY_STEPS = 3
+    """A step is shown if it is marked, has a result, is a request or a fault, or changes such a
+    field."""
+    RESULTS = 4
+    """The first and the last of those steps, and the cause."""
+
+    @property
+    def most_lines(self) -> int:
+        return MOST_LINES // 2 if self is Focus.EVERYTHING else MOST_LINES
 
 
 class RoundPanels:
-    """Lays out a run. ``own_fields`` are the fields of the cluster whose changes are shown."""
+    """Lays out a run. ``own_fields`` are the fields of the cluster whose changes are shown, and
+    ``cause`` is the step that has done the harm."""
 
     def __init__(
-        self, run: NodeRun, paint: Colouriser, width: int, own_fields: Sequence[str] = ()
+        self,
+        run: NodeRun,
+        paint: Colouriser,
+        width: int,
+        own_fields: Sequence[str] = (),
+        focus: Focus = Focus.EVERYTHING,
+        cause: int | None = None,
     ) -> None:
+        self._focus, self._cause = focus, cause
         self._run, self._paint, self._width, self._own_fields = run, paint, width, own_fields
         self._steps = run.behaviour.steps
         self._digits = len(str(len(self._steps)))
         self._indent = " " * (self._digits + 4)
         self._ends = [x.last for x in run.rounds] or [0]
+        self._ends = self._ends[-1:] if focus >= Focus.LAST_TABLE else self._ends
+        self._skipped = self._choose_skipped_steps() if focus >= Focus.KEY_STEPS else set[int]()
         self._hidden: list[str] = []
         self._tables = [(x, y) for x in run.list_roles() for y in self._choose_columns(x)]
 
@@ -48,7 +81,8 @@ class RoundPanels:
         for number, each in enumerate(self._run.rounds, start=1):
             repeats = behaviour.loop is not None and each.first > behaviour.loop
             title = f"round {number}{', which repeats for ever' * repeats}: {each.describe()}"
-            lines += [self._paint("action", title), *self._format_round(each)]
+            if shown := [*self._format_round(each)]:
+                lines += [self._paint("action", title), *shown]
         if not self._steps:
             lines += self._format_tables(0)
         if behaviour.loop is not None:
@@ -60,6 +94,12 @@ class RoundPanels:
         starts = sum(map(self._is_idle_start, range(1, len(self._steps) + 1)))
         lost = self._run.count_undelivered()
         said = [f"{starts} start{'s' * (starts > 1)}"] if starts else []
+        if self._skipped:
+            said.append(f"{len(self._skipped)} other steps")
+        if self._focus is not Focus.EVERYTHING:
+            said.append(
+                "unchanged nodes" if self._focus is Focus.CHANGED_NODES else "earlier tables"
+            )
         if lost:
             said.append(f"{lost} undelivered message{'s' * (lost > 1)}")
         hidden = list(dict.fromkeys(self._hidden))
@@ -77,8 +117,25 @@ class RoundPanels:
                 yield f"{render(me)} waits for a message, and has no timer"
 
     # ----------------------------------------------------------------------------------- steps
+    def _choose_skipped_steps(self) -> set[int]:
+        run, numbers = self._run, range(1, len(self._steps) + 1)
+
+        def is_key(number: int) -> bool:
+            cells = ((me, *x) for me, each in run.cells[number].items() for x in each.items())
+            changed = {x for me, x, cell in cells if cell.text != run.text_of(number - 1, me, x)}
+            return (
+                self._steps[number - 1].action not in ("receive", "timeout", "start", "tick")
+                or bool(run.departures[number] or changed & run.read)
+                or any(run.list_results(number))
+            )
+
+        kept = [x for x in numbers if is_key(x)]
+        if self._focus is Focus.RESULTS:  # a step may take three lines, and a title
+            kept[MOST_LINES // 16 : -MOST_LINES // 8] = []
+        return {x for x in numbers[:-1] if not self._is_idle_start(x)} - {*kept, self._cause}
+
     def _format_round(self, each: Round) -> Iterator[str]:
-        numbers = range(each.first, each.last + 1)
+        numbers = (x for x in range(each.first, each.last + 1) if x not in self._skipped)
         for is_repeat, group in groupby(numbers, lambda x: self._is_idle_repeat(x, each.first)):
             steps = list(group)
             if is_repeat and len(steps) >= LEAST_FOLDED:
@@ -87,7 +144,8 @@ class RoundPanels:
                 continue
             for number in (x for x in steps if not self._is_idle_start(x)):
                 yield from self._format_step(number)
-        yield from self._format_tables(each.last)
+        if each.last in self._ends:
+            yield from self._format_tables(each.last)
 
     def _is_idle_repeat(self, number: int, first: int) -> bool:
         """Whether a step is like one since step ``first``, and without effect, as a heartbeat."""
@@ -125,7 +183,11 @@ class RoundPanels:
         yield from (*lines, last + paint("open", mark))
         yield from (f"{below}| {x}" for x in step.printed)
         for departure in run.departures[number]:
-            marked = wrap(departure.text, self._indent + "* ", below, self._width)
+            is_chosen = number == self._cause and sum(map(bool, run.departures)) > 1
+            text = departure.text + CAUSE_MARK * (
+                is_chosen and departure is run.departures[number][0]
+            )
+            marked = wrap(text, self._indent + "* ", below, self._width)
             yield from (paint("bad", x) for x in marked)
         for change in self._list_changes(number):
             yield from wrap(change, below, below + "  ", self._width)
@@ -214,6 +276,8 @@ class RoundPanels:
             return sum(self._measure(role, x) for x in (*tables[-1], name)) <= room
 
         essential = [x for x in changing if run.is_essential(role, x)]
+        if self._focus >= Focus.LAST_TABLE:
+            essential = [x for x in essential if x in run.read or run.is_log(role, x)] or essential
         for name in essential:
             if tables[-1] and not fits(name):
                 tables.append([])
@@ -226,7 +290,8 @@ class RoundPanels:
         others = [x for x in changing if x not in essential]
         for name in sorted(others, key=lambda x: x in collections):
             texts = {run.text_of(x, me, name) for x in (0, *self._ends) for me in role}
-            if len(texts) > 1 and fits(name) and not (name in collections and any(run.departures)):
+            is_wanted = self._focus is Focus.EVERYTHING and len(texts) > 1
+            if is_wanted and fits(name) and not (name in collections and any(run.departures)):
                 tables[-1].append(name)
             else:
                 self._hidden.append(name)
@@ -238,6 +303,13 @@ class RoundPanels:
             widths = [max(len(render(x)) for x in role) + GAP]
             widths += [self._measure(role, x) for x in names]
             rows = [[render(x), *(self._run.text_of(number, x, y) for y in names)] for x in role]
-            for row in (["", *names], *rows):
+            earlier = [x for x in self._ends if x < number]
+            is_partial = self._focus is not Focus.EVERYTHING and number != self._ends[-1]
+            if is_partial:
+                before = max(earlier, default=0)
+                old = [[render(x), *(self._run.text_of(before, x, y) for y in names)] for x in role]
+                rows = [x for x in rows if x not in old]
+            has_head = rows and not (is_partial and earlier and len(self._tables) == 1)
+            for row in (["", *names], *rows) if has_head else rows:
                 line = "".join(map(str.ljust, row, widths)).rstrip()
                 yield from wrap(line, margin, margin + " " * widths[0], self._width)

@@ -4,10 +4,43 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import StrEnum
+from typing import NamedTuple, Self
 
 from ...spec.lang.classes import dataclass
+from .instance_bounds import InstanceBounds
 
-__all__ = ["StageRecord", "StageStatus", "format_stages"]
+__all__ = ["CLAUSE_WORDS", "Detail", "Searched", "StageRecord", "StageStatus", "format_stages"]
+
+CLAUSE_WORDS = {"order": "in-order execution"}
+"""The usual terms for the clauses of the contract, where their names differ."""
+
+
+class Searched(NamedTuple):
+    """An instance in whose every run the ``claims`` hold."""
+
+    bounds: InstanceBounds
+    claims: tuple[str, ...]
+
+
+class Detail(str):
+    """A line of a stage or an engine that only ``--details`` shows. In its place, the short report
+    names what is ``tested`` and ``searched``. Any other line stands in both reports."""
+
+    tested: str
+    searched: tuple[Searched, ...]
+    is_of_liveness: bool
+
+    def __new__(
+        cls,
+        line: str,
+        tested: str = "",
+        searched: tuple[Searched, ...] = (),
+        *,
+        is_of_liveness: bool = False,
+    ) -> Self:
+        made = super().__new__(cls, line)
+        made.tested, made.searched, made.is_of_liveness = tested, searched, is_of_liveness
+        return made
 
 
 class StageStatus(StrEnum):
@@ -37,4 +70,5 @@ def format_stages(records: Sequence[StageRecord]) -> Iterator[str]:
             yield f"cut short: {x.name}, since {x.reason}"
         elif x.status is StageStatus.NOT_RUN:
             not_run.setdefault(x.reason, []).append(x.name)
-    yield from (f"not run: {', '.join(names)}, since {why}" for why, names in not_run.items())
+    for why, names in not_run.items():
+        yield Detail(f"not run: {', '.join(names)}, since {why}")

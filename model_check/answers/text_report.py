@@ -6,23 +6,19 @@ and vacuous properties, and the size of the search are never left out.
 
 from __future__ import annotations
 
-import sys
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
-from ...spec.lang.model import Model
 from ..discovery.tla_model import DiscoveredTlaModel
 from ..explore.search import StopReason
 from ..explore.system import Gap, Note, Remark
 from ..support.shell import quote_word
-from ..support.user_code import is_users_file
 from .ansi_colours import Colouriser
 from .expectation import Outcome, advise_on_expectation, format_expectation
 from .instance_bounds import name_protocol
-from .pass_summary import summarise_pass
 from .phrases import pluralise
 from .progress import format_duration
 from .terminal import wrap_words
@@ -58,11 +54,11 @@ __all__ = [
     "format_run_summary_line",
     "format_violation",
     "count_remarks",
+    "count_states",
     "describe_blocking_guard",
     "format_warning",
     "has_run_of_nodes",
     "outline_of_counterexamples",
-    "summarise_results",
     "wrap_with_hanging_indent",
 ]
 
@@ -141,7 +137,7 @@ def headline_with_unverified_assumption(verdict: Verdict) -> str:
     return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
 
 
-def _count_states(evidence: Evidence, *, details: bool) -> str:
+def count_states(evidence: Evidence, *, details: bool) -> str:
     """Node code gets symmetry reduction unasked, so only the details speak of its orbits."""
     if evidence.permutations is not None and evidence.bounds.node_classes and not details:
         return f"{pluralise(evidence.states, 'state')} up to symmetry"
@@ -152,7 +148,7 @@ def format_statistics(evidence: Evidence, *, details: bool = True) -> str:
     """Format the counts and the time of a search, and with ``details`` its rate."""
     if evidence.gates is not None:
         return f"{pluralise(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
-    said = ["at least " * evidence.at_least + _count_states(evidence, details=details)]
+    said = ["at least " * evidence.at_least + count_states(evidence, details=details)]
     if evidence.depth is not None:
         said.append(f"depth {evidence.depth}")
     said.append(pluralise(evidence.transitions, "transition"))
@@ -200,7 +196,7 @@ def format_result_line(
     if brief:
         return f"{mark}  {name}: {headline(verdict)}{expected}"
     if evidence.gates is None:
-        seen = _count_states(evidence, details=False)
+        seen = count_states(evidence, details=False)
     else:
         seen = f"at most {pluralise(evidence.bounds.steps or 0, 'step')}"
     if evidence.remarks.qualifier:
@@ -230,63 +226,34 @@ def format_full_report(
     """Format one model: the verdict, the counterexamples and warnings, and what was checked.
 
     ``marks`` are the characters of the diagrams; None leaves them out. ``details`` adds the engine,
-    its memory, its validation, the table of action counts, and every change in a run of node code.
-    ``advice`` says what to type next.
+    its memory, its validation and the table of action counts. ``advice`` says what to type next.
     """
     if (outcome := result.outcome) is None:
         return [paint("action", _format_title(result)), "", str(result.error)]
     lines = [x.removeprefix(INDENT) for x in _format_verdict(outcome, paint, width, compact=True)]
-    if len(lines) > 2 and not details and has_run_of_nodes(outcome.verdict):
-        head = headline(outcome.verdict)
-        text = f"{head} for {outcome.verdict.evidence.bounds}"
-        lines = wrap_with_hanging_indent(text, "", INDENT * 2, width)
-        role = verdict_colour_role(outcome.code, outcome.verdict)
-        lines[0] = lines[0].replace(head, paint(role, head))
     lines.append(INDENT + _format_title(result))
-    if reasons := _format_reasons(result, outcome.verdict, paint, width, marks, details=details):
+    if reasons := _format_reasons(result, outcome.verdict, paint, width, marks):
         lines += ["", *reasons]
     lines += _format_search(outcome, paint, width, details=details)
     if details and outcome.verdict.evidence.actions:
         lines += ["", *format_action_coverage_table(outcome.verdict.evidence)]
-    if not details and (summary := summarise_results([result])):
-        lines += wrap_text(summary, INDENT, width)
     if advice:
         lines.append(f"{INDENT}next: {advice}")
-    if cause := _describe_cause(result, details=details):
+    if cause := _describe_cause(result):
         lines += wrap_with_hanging_indent(f"cause: {cause}", INDENT, INDENT * 2, width)
     return lines
 
 
-def _describe_cause(result: ModelResult, *, details: bool) -> str:
-    """The short report of node code repeats the symptom if no change of a variant explains it."""
+def _describe_cause(result: ModelResult) -> str:
     assert result.outcome is not None
     runs = (x.counterexample for x in violations_of(result.outcome.verdict))
     first = next((x for x in runs if x.behaviour), None)
     if first is None or isinstance(result.found, DiscoveredTlaModel):
         return ""
     from .cause import find_cause  # noqa: PLC0415  # only for a counterexample in Python
-    from .node_counterexample import describe_cause  # noqa: PLC0415  # likewise
 
-    if not details and has_run_of_nodes(result.outcome.verdict):
-        return describe_cause(first, result.found.model)
     cause = find_cause(first.behaviour, result.found.model)
     return "" if cause is None else cause.describe()
-
-
-def summarise_results(results: Sequence[ModelResult]) -> str:
-    """Return the sentences that end the pass of a user's protocol; none for other results."""
-    verdicts = [x.outcome.verdict for x in results if x.outcome is not None]
-    is_users = all(map(_is_of_users_protocol, results))
-    return (
-        summarise_pass(verdicts) if is_users and not any(x.needs_attention for x in results) else ""
-    )
-
-
-def _is_of_users_protocol(result: ModelResult) -> bool:
-    if isinstance(found := result.found, DiscoveredTlaModel) or type(found.model) is not Model:
-        return False
-    home = sys.modules.get(found.model.protocol.__module__)
-    return is_users_file(getattr(home, "__file__", None) or "")
 
 
 def format_result_paragraph(
@@ -345,8 +312,6 @@ def _format_reasons(
     paint: Colouriser,
     width: int,
     marks: Marks | None,
-    *,
-    details: bool = True,
 ) -> list[str]:
     if isinstance(result.found, DiscoveredTlaModel):
         marks = None  # a diagram needs the sorts of a protocol
@@ -357,14 +322,7 @@ def _format_reasons(
             lines += [*counterexample.describe_violated_property_lines(paint), ""]
             continue
         shown = counterexample.behaviour
-        if shown is not None and shown.is_of_nodes and not details:
-            from .node_counterexample import format_node_counterexample  # noqa: PLC0415  # only for node code
-
-            assert not isinstance(result.found, DiscoveredTlaModel)
-            lines += format_node_counterexample(counterexample, result.found.model, paint, width)
-        else:
-            lines += format_violation(violation, paint, width=width, marks=marks)
-        lines.append("")
+        lines += [*format_violation(violation, paint, width=width, marks=marks), ""]
     if warned := format_warnings(verdict):
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
     return lines
@@ -382,8 +340,7 @@ def _format_search(outcome: Outcome, paint: Colouriser, width: int, *, details: 
         lines.append(INDENT + format_statistics(evidence, details=details))
         if (details or evidence.disk_bytes) and (memory := format_memory_use(evidence)):
             lines.append(INDENT + memory)
-        if evidence.checkpoint is not None:
-            lines.append(f"{INDENT}to resume: ballotproof resume {quote_word(evidence.checkpoint)}")
+        lines += [INDENT + x for x in format_resume_command(evidence)]
         if details or evidence.seed is not None or evidence.engine_note:
             lines.append(INDENT + f"{evidence.search}, {format_engine_and_seed(evidence)}")
         if evidence.cross_checked and (details or evidence.not_cross_checked):
@@ -391,16 +348,18 @@ def _format_search(outcome: Outcome, paint: Colouriser, width: int, *, details: 
             lines.append(f"{INDENT}{states} cross-checked against {evidence.remarks.reference}")
             if evidence.not_cross_checked:
                 lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
-        is_short = not details and has_run_of_nodes(verdict)
-        notes = evidence.remarks.notes
-        lines += [INDENT + x for x in notes if not (is_short and x in evidence.remarks.of_method)]
+        lines += [INDENT + x for x in evidence.remarks.notes]
         hashed = [] if evidence.fingerprint is None else [evidence.fingerprint.text()]
-        checked = [] if is_short else format_checked_properties(evidence)
-        for text in (*hashed, *checked):
+        for text in (*hashed, *format_checked_properties(evidence)):
             lines += wrap_with_hanging_indent(text, INDENT, INDENT * 3, width)
     if outcome.expect is not None:
         lines += [INDENT + text for text in format_expectation_result(outcome, paint)]
     return lines
+
+
+def format_resume_command(evidence: Evidence) -> list[str]:
+    folder = evidence.checkpoint
+    return [] if folder is None else [f"to resume: ballotproof resume {quote_word(folder)}"]
 
 
 def format_engine_and_seed(evidence: Evidence) -> str:

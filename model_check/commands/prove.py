@@ -14,7 +14,6 @@ from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import PLAIN, Colouriser, colouriser_for
 from ..answers.json_output import remark_to_json
 from ..answers.progress import Progress, format_duration
-from ..answers.terminal import width, wrap_words
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, exit_code_of_remarks, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
@@ -42,7 +41,6 @@ from ..runs.proving.proof_failures import (
     suggest_next_step,
 )
 from ..runs.proving.proof_report import format_headline, format_proof_report, summarise_proof
-from ..runs.proving.proof_summary import summarise_theorem
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
 from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
@@ -141,18 +139,10 @@ def _prove_targets(options: Options) -> int:
         else:
             if attempts and not options.quiet:
                 echo_lines("")
-            print_proof_answer(answer, options, paint)
-            for line in (
-                *notes,
-                *(certifier.report_lines(one.identity, paint) if certifier else ()),
-            ):
-                echo_lines(line)
-            is_one_of_shipped = len(found) > 1 and ".py" not in one.module
-            if not (options.quiet or is_one_of_shipped):
-                theorem = summarise_theorem(answer, options.write)
-                if lines := wrap_words(theorem, "  ", "  ", width()):
-                    echo_lines(lines)
-            print_warnings(answer.warnings)
+            notes += certifier.report_lines(one.identity, paint) if certifier else ()
+            if len(found) > 1 and not (options.quiet or options.details):
+                echo_lines(f"{one.identity}:")
+            print_proof_answer(answer, options, paint, notes)
             warnings.update(answer.warnings)
         return answer
 
@@ -191,7 +181,8 @@ def _prove_targets(options: Options) -> int:
     if not options.json:
         print_warnings(left_out)
         print_count_of_skipped_slow(slow, "proof")
-        print_count_of_warnings(code, [*warnings, *left_out])
+        if options.quiet or options.details or left_out or len(attempts) > 1:
+            print_count_of_warnings(code, [*warnings, *left_out])
     return int(code)
 
 
@@ -228,8 +219,9 @@ def _keep_draft(options: Options, answer: ProofAnswer) -> None:
 
 
 def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
-    """Show the user what a long search is stuck on. Like progress, it goes to stderr."""
-    if not (options.json or options.quiet):
+    """Show the user what a long search is stuck on. Like progress, it goes to stderr. The report
+    says it again, so a log gets it only with ``--details``."""
+    if not (options.json or options.quiet) and (options.details or sys.stderr.isatty()):
         is_exhausted = answer.inference is not None and answer.inference.is_exhausted
         state = "a lemma is probably missing" if is_exhausted else "the search goes on"
         if lines := [*format_local_failure(answer)]:
@@ -293,16 +285,21 @@ def choose_query_folder(
     return Path(options.smtlib, folders[one.identity] if len(found) > 1 else "")
 
 
-def print_proof_answer(answer: ProofAnswer, options: Options, paint: Colouriser) -> None:
+def print_proof_answer(
+    answer: ProofAnswer, options: Options, paint: Colouriser, notes: Sequence[str] = ()
+) -> None:
     if not options.quiet:
-        details, written = options.details, options.write is not None
+        details, file = options.details, options.write
         echo_wrapped(
-            format_proof_report(answer, paint, details=details, warnings=False, written=written)
+            format_proof_report(answer, paint, details=details, saved_as=file, notes=notes)
         )
         return
     echo_wrapped([format_headline(answer.found, answer.result, paint)])
     if answer.result.minimal is not None:
         echo_lines(summarise_needed_lemmas(answer.result.minimal))
+    for line in notes:
+        echo_lines(line)
+    print_warnings(answer.warnings)
 
 
 # ----------------------------------------------------------------------------------------- text

@@ -24,6 +24,7 @@ from ...spec.lang.graded_model import GradedModel
 from ...spec.lang.model import Model
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import colouriser_for
+from ..answers.check_report import format_check_report, format_one_report, has_short_report
 from ..answers.counterexample import Behaviour
 from ..answers.errors import error_message_and_exit_code
 from ..answers.phrases import pluralise
@@ -33,13 +34,11 @@ from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import (
     ModelResult,
     count_remarks,
-    format_full_report,
     format_result_line,
     format_results_table,
     format_run_summary_line,
     has_run_of_nodes,
     outline_of_counterexamples,
-    summarise_results,
     wrap_with_hanging_indent,
 )
 from ..answers.verdict import (
@@ -48,6 +47,7 @@ from ..answers.verdict import (
     Holds,
     Unknown,
     Verdict,
+    has_spent_budget,
     violations_of,
     warnings_of,
     worst_exit_code,
@@ -365,6 +365,7 @@ class ModelCommandRunner:
         self._said: set[str] = set()  # the errors and warnings that have been printed
         self._written: Sequence[FoundModel | DiscoveredTlaModel] = ()
         self._gaps: list[Gap] = []  # of the files without a model
+        self._is_short = False  # whether all models share one short report
         self._shown: dict[str, str] = {}  # the model of each printed counterexample, by its outline
 
     def run(self) -> int:
@@ -386,7 +387,8 @@ class ModelCommandRunner:
 
                 refuse_unfit_figure(self.options.figure, [x.model for x in found])
             self._written = found
-            answers = showing_interim_answers(lambda text: self.progress.print_notes([text]))
+            self._is_short = self.has_one_report(found)
+            answers = showing_interim_answers(self.show_interim_answer)
             with caching_reflection(), showing_stages(self.show_stage), answers:
                 report = partial(self.check_and_report, found, left_out)
                 python = [x for x in found if not isinstance(x, DiscoveredTlaModel)]
@@ -402,6 +404,19 @@ class ModelCommandRunner:
             _, code = error_message_and_exit_code(error)
             self.print_json(code, error)
             return code
+
+    def has_one_report(self, found: Sequence[FoundModel | DiscoveredTlaModel]) -> bool:
+        """The models of several files, and the stages of the lab, are listed line by line."""
+        options, files = self.options, {x.module.partition("::")[0] for x in found}
+        is_plain = not (options.details or options.quiet or options.json or options.coverage)
+        is_python = all(type(x.model) is Model for x in found)
+        return self.command == "check" and is_plain and is_python and len(files) == 1
+
+    def show_interim_answer(self, text: str) -> None:
+        if self._is_short:
+            self.progress.show_answer(text)
+        else:
+            self.progress.print_notes([text])
 
     def report_timeout_of_import(self) -> int:
         if self.options.json:
@@ -431,9 +446,17 @@ class ModelCommandRunner:
         plans.run(found, self.check_and_print, skips)
         self.progress.clear()
         code, results = plans.code, self.models.results
-        if self._gaps:
-            print_warnings(self._gaps)
-            code = worst_exit_code([code, ExitCode.VACUOUS])
+        code = worst_exit_code([code, *[ExitCode.VACUOUS] * bool(self._gaps)])
+        if self._is_short and results and all(map(has_short_report, results)):
+            self.print_short_report(code)
+            self.raise_error_of(plans)
+            print_count_of_skipped_slow(left_out, "model")
+            self.write_counterexample_outputs(results)
+            return int(code)
+        print_warnings(self._gaps)
+        for result in results if self._is_short and not alone else ():  # one of them is an error
+            if result not in plans.failures:
+                self.print_result(result, alone=False)
         if not self.options.json:
             self.print_last_results(plans, alone=alone)
         self.raise_error_of(plans)
@@ -462,12 +485,25 @@ class ModelCommandRunner:
         self.progress.clear()
         if is_supervised():
             entry = partial(_to_json_entry, result) if self.options.json else lambda: None
-            is_unprinted = count == 1 or self.options.quiet
+            is_unprinted = count == 1 or self.options.quiet or self._is_short
             line = format_result_line(result, self.paint) if is_unprinted else ""
             keep_result(result.code, "models", entry, line)
-        if count > 1 and not self.options.json:
+        if count > 1 and not (self.options.json or self._is_short):
             self.print_result(result, alone=False)
         return result
+
+    def print_short_report(self, code: ExitCode) -> None:
+        results, marks = self.models.results, diagram_characters(self.options)
+        decisive = [x for x in results if x.code is code]
+        if results[1:] and not code:  # an expected counterexample is not shown then
+            decisive = [x for x in decisive if x.outcome and not violations_of(x.outcome.verdict)]
+        advice = suggest_next_command(self.command, decisive[0], self.options) if decisive else ""
+        remarks = self.list_all_warnings()
+        echo_wrapped(
+            format_check_report(
+                results, code, self.paint, width(), marks, remarks=remarks, advice=advice
+            )
+        )
 
     def print_last_results(self, plans: ModelPlans, *, alone: bool) -> None:
         """Print the results that had to wait for all stages."""
@@ -511,6 +547,8 @@ class ModelCommandRunner:
         who has had to wait only learns that a stage has passed."""
         stage = describe_stage(record)
         if stage.name == WRITTEN or stage.name not in STAGES or stage.status is StageStatus.NOT_RUN:
+            return
+        if self._is_short:
             return
         self.progress.clear()
         if not (alone or self.options.json):
@@ -571,8 +609,8 @@ class ModelCommandRunner:
         self._shown[outline] = result.found.identity
         is_module = isinstance(result.found, DiscoveredTlaModel)
         marks = None if is_module else diagram_characters(options)
-        advice = suggest_next_command(self.command, verdict, options) if alone else ""
-        shown = format_full_report(
+        advice = suggest_next_command(self.command, result, options) if alone else ""
+        shown = format_one_report(
             result, self.paint, width=width(), marks=marks, details=options.details, advice=advice
         )
         echo_wrapped(shown if alone else ["", *shown, ""])
@@ -636,11 +674,6 @@ class ModelCommandRunner:
         else:
             if self.options.details:
                 echo_lines(["", *format_results_table(results, width=width()), ""])
-            if not (code or self.options.quiet) and (summary := summarise_results(results)):
-                prove = join_words(["ballotproof", "prove", results[0].found.module])
-                echo_lines(["", *wrap_with_hanging_indent(summary, "", "", width())])
-                self.print_changes(results[0])
-                echo_lines(f"To cover every size, run `{prove}`.")
             if not (code or self.options.quiet):
                 self.print_costs()
             echo_lines(
@@ -651,13 +684,6 @@ class ModelCommandRunner:
         if left_out:
             them = "it" if left_out == 1 else "them"
             echo_lines(f"{pluralise(left_out, 'slow model')} left out; --all checks {them} too")
-
-    def print_changes(self, result: ModelResult) -> None:
-        from ..runs.inventory.changes import describe_changes  # noqa: PLC0415  # TLA+ does not need it
-
-        if isinstance(model := result.found.model, Model):
-            for sentence in describe_changes(model.protocol):
-                echo_lines(wrap_with_hanging_indent(sentence, "", "", width()))
 
     def print_costs(self) -> None:
         """Print the table of costs of the last stage of the lab that has passed with one."""
@@ -753,19 +779,21 @@ def _to_json_entry(result: ModelResult) -> object:
     return encode_model_result(_to_json(result))
 
 
-def suggest_next_command(command: Method, verdict: Verdict, options: Options) -> str:
-    """Say what to type after the verdict on one model, if anything."""
-    evidence = verdict.evidence
+def suggest_next_command(command: Method, result: ModelResult, options: Options) -> str:
+    """Say what to type after the verdict on a model, if anything."""
+    assert result.outcome is not None
+    verdict, evidence = result.outcome.verdict, result.outcome.verdict.evidence
+    if result.code is ExitCode.VACUOUS:
+        return "do what the lines above advise, and run this again"
     if any(x.counterexample.steps for x in violations_of(verdict)):
         if command == "check" and not (options.html or options.resume):
             return "add `--html run.html` to step through the counterexample in a browser"
-    elif isinstance(verdict, Holds) and verdict and not evidence.is_vacuous:
+    elif (isinstance(verdict, Holds) and verdict) or has_spent_budget(verdict):
         if command == "bound":
             return "raise --steps, or explore every state with `ballotproof check`"
         if evidence.bounds.sizes and evidence.search != "rounds":
-            if (options.effort or 1) > 1 or options.sizes or options.constants:
-                return "`ballotproof prove` covers every size"
-            return "`--effort 10` tries larger instances, and `ballotproof prove` every size"
+            prove = join_words(["ballotproof", "prove", result.found.module])
+            return f"this is no proof for other sizes; `{prove}` looks for one"
     elif isinstance(verdict, Unknown) and evidence.checkpoint is None:
         flags = {StopReason.TIME: "--time", StopReason.STATES: "--max-states"}
         if command == "check" and verdict.why in flags:

@@ -25,9 +25,9 @@ from .models import ModelRun, is_shipped_model
 from .options import Options
 from .plans.check import CHECK, MODELS_ONLY, USUAL_SHARE
 from .plans.judge import Judgement, Ledger, describe_stage, judge
-from .plans.names import CONTRACT, SAMPLING, STAGES, WRITTEN
+from .plans.names import CONTRACT, STAGES, WRITTEN
 from .plans.runner import Runner
-from .plans.stage import CutShort, Established, NotApplicable, Passed, Record
+from .plans.stage import CutShort, Established, NotApplicable, Record
 from .settings import apply_options_to_model, effort_from_options
 from .stages.written_models import WrittenModels
 from .variant_checks.unaltered_variants import variant_of
@@ -238,7 +238,10 @@ class ModelPlans:
         """The first model carries what concerns the whole protocol, also if it expects to fail."""
         named = [next(x for x in records if x.name == name) for name in STAGES]
         named = [x for x in named if x.name != CONTRACT or subject.contract]
-        stages, warnings = tuple(map(describe_stage, named)), judgement.warnings
+        described, warnings = [*map(describe_stage, named)], judgement.warnings
+        stages = tuple(
+            replace(x, covered=tuple(map(str, x.covered))) for x in described
+        )  # for JSON
         for failure in failures:
             failure.amend(stages=stages)
         has_passed = any(isinstance(x.outcome, Established) for x in named) and not judgement.faults
@@ -249,13 +252,12 @@ class ModelPlans:
         if not subject.results or (first := subject.results[0]).outcome is None:
             return
         verdict, remarks = first.outcome.verdict, first.outcome.verdict.evidence.remarks
+        ran = [x for x in described if x.status is not StageStatus.NOT_RUN and x.name != WRITTEN]
+        remarks = replace(remarks, of_stages=tuple(format_stages(ran)))
         if warnings or not violations_of(verdict):
-            ran = [x for x in stages if x.status is not StageStatus.NOT_RUN and x.name != WRITTEN]
             remarks = replace(remarks, notes=(*remarks.notes, *format_stages([*ran, *not_run])))
         if any(isinstance(x, UntestedChange) for x in warnings):
             remarks = replace(remarks, caveat="the change is untested")
-        if isinstance(sampled := named[STAGES.index(SAMPLING)].outcome, Passed):
-            remarks = replace(remarks, sampled=sampled.value)
         first.amend(remarks=remarks, stages=stages)
         _add_warnings(first, judgement)
 

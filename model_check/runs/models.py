@@ -19,6 +19,7 @@ from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
 from ..answers.instance_bounds import InstanceBounds, liveness_property_names
 from ..answers.phrases import pluralise
+from ..answers.stages import Detail
 from ..answers.text_report import ModelResult
 from ..answers.verdict import (
     NOT_AWAITED,
@@ -357,7 +358,7 @@ class ModelRun:
             if not (isinstance(sampled, Unknown) and sampled.why is StopReason.SAMPLED):
                 return sampled
             runs = f"{pluralise(sampled.evidence.walks, 'random walk')}"
-            verdict = _add_notes(verdict, [f"sampled: {runs} (seed {walks.seed})"])
+            verdict = _add_notes(verdict, [Detail(f"sampled: {runs} (seed {walks.seed})", runs)])
         return Unknown(verdict.evidence, StopReason.BUDGET)
 
     def _search_after_failure(

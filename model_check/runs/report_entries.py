@@ -14,6 +14,7 @@ from ...spec.lang.errors import BallotproofError, Span, SpecError, UsageError, s
 from ...spec.lang.source import span_of
 from ..answers.ansi_colours import PLAIN
 from ..answers.cause import Cause, find_cause
+from ..answers.check_report import format_one_report
 from ..answers.ci_reports import ReportEntry, SourceLocation
 from ..answers.counterexample import Step
 from ..answers.errors import error_message_and_exit_code
@@ -21,7 +22,7 @@ from ..answers.json_output import violations_of
 from ..answers.node_steps import find_handler
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
-from ..answers.text_report import format_full_report, format_warning, outline_of_counterexamples
+from ..answers.text_report import format_warning, outline_of_counterexamples
 from ..answers.verdict import (
     ExitCode,
     Unknown,
@@ -133,7 +134,7 @@ def _check_model_as_entry(
         progress.clear()
     assert result.outcome is not None
     verdict, marks = result.outcome.verdict, chart_characters_for(sys.stdout)
-    lines = format_full_report(result, PLAIN, width=width(), marks=marks, details=options.details)
+    lines = format_one_report(result, PLAIN, width=width(), marks=marks, details=options.details)
     gaps = [f"gap: {x.message}" for x in warnings_of(verdict) if isinstance(x, Gap)]
     gaps = gaps if result.code is ExitCode.VACUOUS else []
     entry = ReportEntry(

@@ -12,13 +12,14 @@ from typing import Any, NamedTuple
 
 from ....model_check.answers.node_steps import format_node_step
 from ....model_check.answers.value_formatting import render
+from ....model_check.rounds.scripts import PlainStep
 from ....model_check.support.user_code import is_users_file
 from ....spec.lang.errors import shown_path
 from ....spec.lang.execute import parameter_names
-from .node_code import detach
+from .node_code import detach, list_atoms
 from .variant_cluster import VariantCluster
 
-__all__ = ["ObservedCluster", "describe_stall"]
+__all__ = ["ObservedCluster", "Stall", "describe_stall"]
 
 OBSERVED_TIMEOUTS = 5
 """The number of further timeouts that the report of a stall describes."""
@@ -26,6 +27,16 @@ MOST_IGNORED, MOST_CHARACTERS, LONGEST_VALUE = 3, 24, 200
 """So many ignored inputs are named. A collection is shown if it is this short, and any other value
 up to this length."""
 TO_EXEMPT = "write `contract = dataclasses.replace(BASE.contract, stores_log=lambda node: ...)`"
+MOST_CHANGES = 6
+"""So many requests that name a node are listed."""
+
+
+class Stall(NamedTuple):
+    """A faulty past, and lines that say what does not happen after it. One may be the ``cause``."""
+
+    past: list[PlainStep]
+    lines: list[str]
+    cause: str = ""
 
 
 class Ignored(NamedTuple):
@@ -80,17 +91,19 @@ def _name_input(step: tuple[str, Sequence[Any]]) -> str:
 
 
 def describe_stall(
-    cluster: VariantCluster, missed: str, past: int, *, is_critical: bool = False
-) -> list[str]:
-    """Return the lines of the report; the second says who misses which goal. The first ``past``
-    steps came before the faults ended. The last of them ``is_critical`` if the cluster recovers
+    cluster: VariantCluster, missed: str, past: list[PlainStep], *, is_critical: bool = False
+) -> Stall:
+    """Return the report, whose second line says who misses which goal. The steps of the ``past``
+    came before the faults ended. The last of them ``is_critical`` if the cluster recovers
     without it. Only an :class:`ObservedCluster` knows what the nodes ignore."""
     ids, healthy = cluster.code.ids, sorted(cluster.healthy)
     states = [f"  {ids[n]}: {_describe_fields(cluster.servers[n])}" for n in healthy]
+    changes = [*_describe_changes(cluster, cluster.steps[len(past) :])]
     if cluster.broken is not None:
         claim, happened = cluster.broken.args
         first_line = "The cluster recovers from its faults, and then breaks a promise."
-        return [first_line, f"{happened}.", f"The promise: {claim}", "The nodes end so:", *states]
+        said = [first_line, f"{happened}.", *changes, f"The promise: {claim}"]
+        return Stall(past, [*said, "The nodes end so:", *states])
     behind = cluster.list_laggards()
     ignored = _observe(cluster, behind or healthy)
     first = len(cluster.steps)
@@ -105,16 +118,27 @@ def describe_stall(
         "Then the faults end, and the messages in flight are lost."
         + f" {down} {fate}." * bool(down),
         f"{name(healthy)} {missed}." + f" It is missing at {name(behind)}." * bool(behind),
+        *changes,
         *_describe_waiting(cluster, cluster.steps[first:], behind or healthy),
         *(_describe_ignored(cluster, x) for x in ignored),
     ]
-    cause = next(filter(None, (_find_cause(cluster, x, past) for x in ignored)), None)
-    if cause or is_critical:
-        lines.append(cause or f"Step {past} is the cause: without it, the cluster recovers.")
+    cause = next(filter(None, (_find_cause(cluster, x, len(past)) for x in ignored)), None)
+    blame = f"Step {len(past)} is the cause: without it, the cluster recovers." * is_critical
+    lines += filter(None, [cause or blame])
     logs = {n: getattr(cluster.servers[n], "log", None) for n in healthy}
     if (empty := [n for n in cluster.list_keepers() if logs[n] == ()]) and any(logs.values()):
         lines.append(f"If {name(sorted(empty))} is meant to store no log, {TO_EXEMPT}.")
-    return [*lines, "The nodes wait in these states:", *states]
+    return Stall(past, [*lines, "The nodes wait in these states:", *states], "" if cause else blame)
+
+
+def _describe_changes(cluster: VariantCluster, steps: Sequence[PlainStep]) -> Iterator[str]:
+    """The run ends with the faults, but a stall may need a later change of members or of leader.
+    Such a request names a node."""
+    requests = (x.arguments[1] for x in steps if x.action == "request")
+    named = (x for x in requests if any(y is n for y in list_atoms(x) for n in cluster.code.ids))
+    if said := [*dict.fromkeys(map(render, named))]:
+        more = ", and more" * (len(said) > MOST_CHANGES)
+        yield f"After the faults, clients ask for {', then '.join(said[:MOST_CHANGES])}{more}."
 
 
 def _observe(cluster: VariantCluster, stuck: Sequence[int]) -> list[Ignored]:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from itertools import chain, count, islice
 from random import Random
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, TypeVar
 
 from ....model_check.rounds.scripts import PlainStep
 from ....model_check.rounds.suspects import Suspect
@@ -23,7 +23,7 @@ from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.values import SubsetOf
 from .faults import DOWN, ONE_WAY, list_futures
 from .promises import try_promise
-from .stall_report import ObservedCluster, describe_stall
+from .stall_report import ObservedCluster, Stall, describe_stall
 from .variant_cluster import VALUES, Aftermath, VariantCluster
 
 __all__ = [
@@ -49,13 +49,6 @@ is elected."""
 FURTHER_RECOVERIES, MOST_ATTEMPTS = 60, 300
 """After a stall, so many more recoveries look for one with a shorter past, and so many attempts
 shorten that."""
-
-
-class Stall(NamedTuple):
-    """A faulty past, and lines that say what does not happen after it."""
-
-    past: list[PlainStep]
-    lines: list[str]
 
 
 def list_data_sorts(model: Model) -> list[type[Any]]:
@@ -147,7 +140,7 @@ def find_stall(
                 continue
             if (missed := cluster.recover_after_faults(recovery)) and first in ("", missed):
                 first, last = missed, last if stalls else done + FURTHER_RECOVERIES
-                stalls.append((past, recovery, describe_stall(cluster, missed, len(past))))
+                stalls.append((past, recovery, describe_stall(cluster, missed, past).lines))
                 keep(Stall(past, stalls[-1][2]))
             limited += filter(None, [cluster.blocking_limit])
         if not stalls and 2 * len(limited) > recoveries:
@@ -169,7 +162,7 @@ def find_stall(
         is_critical = len(before.steps) < len(past) and not before.recover_after_faults(recovery)
         if not is_stalled(cluster):
             return Stall([], lines)
-        return Stall(past, describe_stall(cluster, first, len(past), is_critical=is_critical))
+        return describe_stall(cluster, first, past, is_critical=is_critical)
 
 
 def _replay_suspects(

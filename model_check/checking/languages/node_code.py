@@ -20,6 +20,7 @@ from ....spec.lang.model import Violated as ExpectViolated
 from ....spec.lang.nodes.description import description_of
 from ...answers.evidence import DeadAction, Evidence
 from ...answers.phrases import pluralise
+from ...answers.stages import Detail
 from ...backends.interpret import Interpreter
 from ...discovery.system_loading import Engine
 from ...explore.engine_takeover import search_within_budget
@@ -213,7 +214,7 @@ class LoadedCluster(LoadedProtocol):
         steps = (step for x in found.findings if x.path for step in x.path.steps)
         notes = [*self._describe_time()]
         if not notes and any(step.action == "timeout" for step in steps):
-            notes = ["delays are ignored, unless the node class sets `max_drift_percent`"]
+            notes = [Detail("delays are ignored, unless the node class sets `max_drift_percent`")]
         self.remarks = replace(self.remarks, notes=(*self.remarks.notes, *notes))
         return found
 
@@ -246,7 +247,9 @@ class LoadedCluster(LoadedProtocol):
                 return self._search_reduced()
             except NotLocal as error:
                 self._reduced, reason = None, str(error)
-        self.remarks = replace(self.remarks, notes=(f"the search is not reduced: {reason}",))
+        self.remarks = replace(
+            self.remarks, notes=(Detail(f"the search is not reduced: {reason}"),)
+        )
         return self._search_all_states()
 
     def _search_within_budget(self, system: System, claims: PropertyChecker) -> Exploration | None:
@@ -488,11 +491,8 @@ class LoadedCluster(LoadedProtocol):
             ]
             remarks = replace(remarks, is_translated=False)
         if self._reduced is not None:
-            method, *others = self._describe_reduction(self._reduced, found)
-            notes += [method, *others]
-            remarks = replace(
-                remarks, qualifier="reduced", steps_cut=found.cut, of_method=(method,)
-            )
+            notes += map(Detail, self._describe_reduction(self._reduced, found))
+            remarks = replace(remarks, qualifier="reduced", steps_cut=found.cut)
         dead = [DeadAction(x, 0, ()) for x in self._tables.actions if x not in graph.enabled]
         return replace(
             LoadedModel.build_search_evidence(self, found),

@@ -20,6 +20,7 @@ from ...answers.counterexample import Counterexample, behaviour_from_path
 from ...answers.evidence import DeadAction, Evidence, ReportOnlyDetails, software_versions
 from ...answers.instance_bounds import instance_bounds_of, liveness_property_names
 from ...answers.phrases import pluralise
+from ...answers.stages import Detail
 from ...answers.verdict import Verdict, Violation
 from ...answers.violation_explanation import describe_violated_property, docstring_summary
 from ...discovery.system_loading import (
@@ -128,14 +129,14 @@ class LoadedProtocol(SearchableProtocolModel):
         except TimeoutError:
             raise LimitReached(StopReason.TIME) from None
         except (Unsupported, SpecError) as reason:
-            note = f"forged messages are sent one by one: {reason}"
+            note = Detail(f"forged messages are sent one by one: {reason}")
             self.remarks = ReportOnlyDetails(notes=(note,))
             return
         if forged.count:
             self._forged, self.system.start_states = forged, list(forged.origins)
             sent = f"{pluralise(forged.count, 'forged message')} sent at the start"
             self.search_name += f", {sent}"
-            note = f"Byzantine reduction: {sent} (monotonicity checked)"
+            note = Detail(f"Byzantine reduction: {sent} (monotonicity checked)")
             self.remarks = ReportOnlyDetails(qualifier="Byzantine reduction", notes=(note,))
 
     def walk_natively(self) -> Exploration:

@@ -12,20 +12,17 @@ from ...answers.verdict import ExitCode
 from ...induction.inference.overrides import copy_of
 from .inference_result import InferenceResult, LocalReport, LogReport
 
-__all__ = ["format_inference", "format_meaning"]
+__all__ = ["format_inference", "format_meaning", "list_dropped_lemmas"]
 
 
 def format_inference(made: InferenceResult, *, details: bool, written: bool) -> Iterator[str]:
     """Report where the lemmas come from."""
     source, start = made.source, made.source.start
 
-    def name_some(names: list[str]) -> str:
-        shown = names if details else names[:3]
-        return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
-
     if made.result.is_local and made.local is not None:
         is_saved = written or made.source.start.is_declared
         yield from _format_facts(made.local, details=details, written=is_saved)
+        yield from list_dropped_lemmas(made)
         return
     if made.log is not None:
         if details or made.reason or made.code is not ExitCode.HOLDS:
@@ -42,22 +39,17 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
     if start.note:
         yield f"  {start.note}"
     if start.inherited is not None:
-        lost = name_some([x for x in source.dropped if x in made.invariants])
+        lost = _name_some([x for x in source.dropped if x in made.invariants], details=details)
         but = f", but for {lost}" if lost else ""
         classes = ", ".join(x.__name__ for x in (start.inherited.protocol, *start.mixins))
         yield f"  has the lemmas of {classes}{but}"
         if start.overrides:
-            yield f"  adapted to the variant: {name_some([x.name for x in start.overrides])}"
+            names = _name_some([x.name for x in start.overrides], details=details)
+            yield f"  adapted to the variant: {names}"
         is_explained = made.log is not None and bool(made.log.failure)
         if made.code is ExitCode.INCONCLUSIVE and (details or not is_explained):
             yield from _format_broken_lemma(made)
-    else:
-        if made.refuted:
-            false = name_some([*made.refuted])
-            yield f"  leaves out the lemmas that a reachable state violates: {false}"
-        if others := [x for x in source.dropped if x not in made.refuted]:
-            names = name_some(others)
-            yield f"  leaves out the lemmas that the search did not prove or did not need: {names}"
+    yield from list_dropped_lemmas(made, details=details)
     inferred = f"  {pluralise(len(source.lemmas), 'lemma')} inferred"
     unproved = ", but not proved" * bool(made.reason)
     if source.lemmas and details:
@@ -73,6 +65,25 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         yield f"  no {'further ' * bool(start.inherited)}lemma is needed"
 
 
+def list_dropped_lemmas(made: InferenceResult, *, details: bool = False) -> Iterator[str]:
+    """Name the user's own lemmas and facts that the proof does without."""
+    if made.result.is_local and made.local is not None:
+        for name, where in made.local.unproved.items():
+            yield f"  left out the fact {name}, which is not needed; {where} may break it"
+    elif made.source.start.inherited is None and made.log is None:
+        if made.refuted:
+            false = _name_some([*made.refuted], details=details)
+            yield f"  leaves out the lemmas that a reachable state violates: {false}"
+        if others := [x for x in made.source.dropped if x not in made.refuted]:
+            names = _name_some(others, details=details)
+            yield f"  leaves out the lemmas that the search did not prove or did not need: {names}"
+
+
+def _name_some(names: list[str], *, details: bool) -> str:
+    shown = names if details else names[:3]
+    return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
+
+
 def _format_facts(local: LocalReport, *, details: bool, written: bool) -> Iterator[str]:
     kinds = {"inherited": local.shipped, "written": local.written, "guessed": local.guessed}
     counts = join_names(
@@ -81,8 +92,6 @@ def _format_facts(local: LocalReport, *, details: bool, written: bool) -> Iterat
     advice = "; --details shows the guesses, and --write FILE.py saves them"
     is_advised = local.guessed and not (details or written)
     yield f"  each handler obeys the rules, given {counts} facts{advice if is_advised else ''}"
-    for name, where in local.unproved.items():
-        yield f"  left out the fact {name}, which is not needed; {where} may break it"
     if details:
         yield from (f"    {x}" for text in local.guessed.values() for x in text.splitlines())
 

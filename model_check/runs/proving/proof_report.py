@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ....spec.lang.lemmas import lemmas_of
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...answers.ansi_colours import Colouriser
-from ...answers.instance_bounds import name_protocol
+from ...answers.instance_bounds import name_protocol, name_subject
 from ...answers.phrases import pluralise
 from ...answers.progress import format_duration
+from ...answers.short_report import Report, colour_role_of
+from ...answers.stages import Detail
+from ...answers.terminal import width, wrap_words
 from ...answers.text_report import format_warning
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...explore.system import Gap
 from ...induction.solving.prover import ProofStatus
 from ..plans.names import CONTRACT
-from .inference_report import format_inference
+from .inference_report import format_inference, list_dropped_lemmas
 from .proof_details import (
     format_obligation_details,
     format_obligation_matrix,
@@ -30,6 +33,7 @@ from .proof_failures import (
     format_violation,
     suggest_next_step,
 )
+from .proof_summary import report_theorem, summarise_theorem
 from .proofs import ProofAnswer
 from .prove import ProofResult
 from .starter_file import advise_starter_file, may_start_argument
@@ -38,6 +42,7 @@ from .stuck_report import count_standings, name_stuck
 __all__ = ["format_headline", "format_proof_report", "summarise_proof", "violated_invariant_names"]
 
 MOST_BRANCHES_SHOWN = 3
+OPEN, FALSE = "open: ", "false: "
 
 
 def format_proof_report(
@@ -45,19 +50,56 @@ def format_proof_report(
     paint: Colouriser,
     *,
     details: bool = False,
-    warnings: bool = True,
-    written: bool = False,
-) -> Iterator[str]:
+    saved_as: str | None = None,
+    notes: Sequence[str] = (),
+) -> list[str]:
     """Format the report of a proof. It fits a screen, unless ``details`` adds the instances, the
-    lemmas, every obligation and the statistics. ``written`` says that inferred lemmas are saved."""
-    one, p, inference = answer.found, answer.result, answer.inference
-    verdict = _describe_verdict(p, paint)
+    lemmas, every obligation and the statistics. ``saved_as`` is the file for its inferred lemmas,
+    and ``notes`` are about the files that the command has written."""
+    one, p = answer.found, answer.result
+    label, reason = _judge(p)
     is_interrupted = answer.code is ExitCode.INTERRUPTED
-    if (is_stopped := answer.timed_out or is_interrupted) and (inference is None or p.is_stopped):
-        reason = "interrupted" if is_interrupted else "the time limit was reached"
-        verdict = paint("open", f"open: {reason}")
-    title = f"{one.identity} of {name_protocol(one.proof.of)}"
-    yield f"{title}: {verdict}; {format_duration(p.seconds)}"
+    if (answer.timed_out or is_interrupted) and (answer.inference is None or p.is_stopped):
+        label, reason = OPEN, "interrupted" if is_interrupted else "the time limit was reached"
+    remarks = [line for x in answer.warnings for line in format_warning(x)]
+    is_proved = p.code is ExitCode.HOLDS and answer.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
+    if is_proved and p.scope is not None and not details:
+        remarks[:0] = (x.removeprefix("  ") for x in (*_list_caveats(answer, paint), *notes))
+        return (
+            report_theorem(answer, p.scope, saved_as)
+            ._replace(remarks=remarks)
+            .format(paint, width())
+        )
+    body = [*_format_body(answer, paint, details=details, written=saved_as is not None)]
+    body += *notes, *(paint("open", f"  {x}") for x in remarks), *suggest_next_step(answer)
+    if details:
+        verdict = paint("open" if label == OPEN else colour_role_of(p.code), label + reason)
+        theorem = wrap_words(summarise_theorem(answer, saved_as), "  ", "  ", width())
+        title = f"{one.identity} of {name_protocol(one.proof.of)}"
+        return [f"{title}: {verdict}; {format_duration(p.seconds)}", *body, *theorem]
+    name = name_subject(one.proof.of)
+    openings = {FALSE: f"Bug found in {name}: ", OPEN: f"{name} is neither proved nor refuted: "}
+    opening = openings.get(label, f"No whole proof of {name}: {label}")
+    return Report(f"{opening}{reason}.", answer.code, body=body).format(paint, width())
+
+
+def _list_caveats(answer: ProofAnswer, paint: Colouriser) -> Iterator[str]:
+    """Yield what the short report of a whole proof says besides its theorem."""
+    p, made = answer.result, answer.inference
+    lines = (x for stage in answer.stages if stage.name == CONTRACT for x in stage.covered)
+    yield from (x for x in lines if not isinstance(x, Detail))
+    yield from _describe_missed_branches(p, details=False)
+    yield from _describe_witnesses(p, paint, details=False)
+    yield from p.scope.advice_for_widening_scope() if p.scope else ()
+    yield from list_dropped_lemmas(made) if made else ()
+    yield from format_requested_checks(p)
+
+
+def _format_body(
+    answer: ProofAnswer, paint: Colouriser, *, details: bool, written: bool
+) -> Iterator[str]:
+    one, p, inference = answer.found, answer.result, answer.inference
+    is_stopped = answer.timed_out or answer.code is ExitCode.INTERRUPTED
     yield from (f"  {x}" for x in (*name_stuck(p), *_describe_left_out(p)))
     for x in p.code_conditions:
         yield f"  {x.place}: the formulas may differ from Python here; {x.advice}"
@@ -79,8 +121,6 @@ def format_proof_report(
             yield f"  so far: {inference.progress}"
     yield from format_local_failure(answer, details=details)
     yield from format_open_obligations(answer, paint, details=details)
-    for warning in answer.warnings if warnings else ():
-        yield from (paint("open", f"  {x}") for x in format_warning(warning))
     if inference is not None and not is_refuted:
         yield from format_inference(inference, details=details, written=written)
     if p.results:
@@ -103,7 +143,6 @@ def format_proof_report(
     if inference and is_open and is_read and not written:
         if may_start_argument(inference.source.start):
             yield f"  {advise_starter_file(one.module)}"
-    yield from suggest_next_step(answer)
 
 
 def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
@@ -120,38 +159,40 @@ def summarise_proof(p: ProofResult, paint: Colouriser) -> str:
 
 
 def _describe_verdict(p: ProofResult, paint: Colouriser) -> str:
+    return paint(colour_role_of(p.code), "".join(_judge(p)))
+
+
+def _judge(p: ProofResult) -> tuple[str, str]:
+    """Return the label of the verdict, if it has one, and its reason."""
     match p.code:
         case ExitCode.HOLDS:
-            what = paint("good", f"proved for {p.scope}")
+            return "", f"proved for {p.scope}"
         case ExitCode.SAFETY if p.run is not None:
-            what = paint("bad", f"false: a run of the code violates {p.run.violated}")
+            return FALSE, f"a run of the code violates {p.run.violated}"
         case ExitCode.SAFETY:
-            what = paint("bad", "false: a reachable state violates " + violated_invariant_names(p))
+            return FALSE, "a reachable state violates " + violated_invariant_names(p)
         case ExitCode.ASSUMPTION:
-            what = paint("bad", "an assumption is false: " + ", ".join(p.witnesses.false))
+            return "", "an assumption is false: " + ", ".join(p.witnesses.false)
         case ExitCode.VACUOUS if not p.conditions.goals:
-            what = paint("open", "no properties, so nothing is proved")
+            return "", "no properties, so nothing is proved"
         case ExitCode.VACUOUS if p.witnesses.unmeetable:
-            lost = ", ".join(p.witnesses.unmeetable)
-            what = paint("open", f"vacuous: no run meets the premise of {lost}")
+            return "vacuous: ", f"no run meets the premise of {', '.join(p.witnesses.unmeetable)}"
         case ExitCode.VACUOUS:
-            what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
+            return "", f"proved, but possibly vacuous (for {p.scope})"
         case _ if p.code_conditions:
-            what = paint("open", f"open: {p.code_conditions[0].problem}")
+            return OPEN, p.code_conditions[0].problem
         case _ if p.partial and not p.results:
-            what = paint("open", "open: no inductive invariant was found")
+            return OPEN, "no inductive invariant was found"
         case _ if p.properties_dropped_by_tla_import and not (p.unproved or p.partial):
             rest = "" if p.scope is None else f"; the rest is proved for {p.scope}"
             lost = ", ".join(p.properties_dropped_by_tla_import)
-            what = paint("open", f"in part: the import leaves out {lost}{rest}")
+            return "in part: ", f"the import leaves out {lost}{rest}"
         case _ if not (p.unproved or p.is_stopped):
-            what = paint("open", "in part: the selected proof obligations are proved")
+            return "in part: ", "the selected proof obligations are proved"
         case _ if not p.unproved:
-            what = paint("open", "open: it was stopped before its last checks")
+            return OPEN, "it was stopped before its last checks"
         case _:
-            unproved = pluralise(len(p.unproved), "proof obligation")
-            what = paint("open", f"open: {unproved} not proved")
-    return what
+            return OPEN, f"{pluralise(len(p.unproved), 'proof obligation')} not proved"
 
 
 def _count_obligations(p: ProofResult) -> Iterator[str]:
@@ -200,20 +241,7 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
         yield from format_violation(p.conditions, w.broken, paint, details=details)
         if w.broken.refutes_only_points:
             yield "  that refutes the order of linearization_point(); `check` tries every order"
-    if not w.instances:
-        needed = "the protocol a `Model`" if p.conditions.justifications else "`instances`"
-        yield paint("open", f"  no instance shows that the assumptions can hold; give {needed}")
-    elif w.dead and not w.false and not w.broken:
-        names = ", ".join(w.dead)
-        yield paint("open", f"  no instance was seen to take {names}; a larger one may")
-    elif w.untriggered and not w.false and not w.broken:
-        names = ", ".join(w.untriggered)
-        yield paint("open", f"  no instance was seen to wait for the conclusion of {names}")
-    elif w.is_vacuity_ruled_out and w.fired and details:
-        yield (
-            f"  assumptions hold and every action happens in "
-            f"{', '.join(f'`{x}`' for x in dict.fromkeys(w.fired.values()))}"
-        )
+    yield from _describe_witnesses(p, paint, details=details)
     network = p.conditions.proof.network
     if w.broken is not None and isinstance(w.broken.model.network, BagNetwork | FifoNetwork):
         network = w.broken.model.network
@@ -231,3 +259,21 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
     if p.scope is not None:
         yield from (f"  trusts {x}: {text}" for x, text in p.scope.contracts.items() if details)
         yield from (paint("open", f"  {line}") for line in p.scope.advice_for_widening_scope())
+
+
+def _describe_witnesses(p: ProofResult, paint: Colouriser, *, details: bool) -> Iterator[str]:
+    w = p.witnesses
+    if not w.instances:
+        needed = "the protocol a `Model`" if p.conditions.justifications else "`instances`"
+        yield paint("open", f"  no instance shows that the assumptions can hold; give {needed}")
+    elif w.dead and not w.false and not w.broken:
+        names = ", ".join(w.dead)
+        yield paint("open", f"  no instance was seen to take {names}; a larger one may")
+    elif w.untriggered and not w.false and not w.broken:
+        names = ", ".join(w.untriggered)
+        yield paint("open", f"  no instance was seen to wait for the conclusion of {names}")
+    elif w.is_vacuity_ruled_out and w.fired and details:
+        yield (
+            f"  assumptions hold and every action happens in "
+            f"{', '.join(f'`{x}`' for x in dict.fromkeys(w.fired.values()))}"
+        )

@@ -12,7 +12,10 @@ from ....spec.lang.nodes.overrides import list_restricting_overrides
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.restriction import IMPORTED_FROM
 from ....spec.lang.source import method_ast
+from ...answers.instance_bounds import name_subject
 from ...answers.phrases import join_names
+from ...answers.short_report import Report, explain_failed_pass
+from ...answers.stages import CLAUSE_WORDS, Detail
 from ...answers.verdict import ExitCode
 from ...checking.forging_actions import find_forging_actions
 from ...induction.proof_scope import ProofScope
@@ -20,7 +23,7 @@ from ...induction.records.files import find_lock_file, is_lock_file
 from ...support.shell import quote_word
 from .proofs import ProofAnswer
 
-__all__ = ["summarise_theorem"]
+__all__ = ["report_theorem", "summarise_theorem"]
 
 
 def summarise_theorem(answer: ProofAnswer, saved_as: str | None = None) -> str:
@@ -34,20 +37,50 @@ def summarise_theorem(answer: ProofAnswer, saved_as: str | None = None) -> str:
     return " ".join(filter(None, [*said, _name_files(answer, saved_as)]))
 
 
-def _state_theorem(answer: ProofAnswer, scope: ProofScope) -> str:
+def report_theorem(answer: ProofAnswer, scope: ProofScope, saved_as: str | None) -> Report:
+    """Return the short report of a whole proof, without its remarks."""
+    names = [CLAUSE_WORDS.get(x, x) for x in _list_proved(answer, scope)]
+    claim = f"{join_names(names or ['the goals of this proof'])} hold{'s' * (len(names) == 1)}"
+    verdict = f"{name_subject(answer.found.proof.of)} is proved for {_name_sizes(scope)}"
+    said = [f"{claim} in every {'fair ' * bool(scope.liveness)}run."]
+    if answer.code is ExitCode.VACUOUS:
+        verdict += f", but {explain_failed_pass(answer.warnings)}"
+    if scope.refines:
+        said.append(f"It refines {join_names(scope.refines)}.")
+    said += _state_faults(answer, scope), _state_assumptions(answer, scope)
+    others = [name for name, kind in scope.left_out.items() if kind != "reachable"]
+    lines = (x for record in answer.stages for x in record.covered)
+    others += ["liveness"] * any(isinstance(x, Detail) and x.is_of_liveness for x in lines)
+    file, steps = answer.found.module.partition("::")[0], list[str]()
+    if others:
+        said.append(f"The proof does not cover {join_names(others)}.")
+        steps.append(f"`ballotproof check {quote_word(file)}` tests the rest")
+    if _is_unsaved(answer) and saved_as is None and file.endswith((".py", ".tla")):
+        steps.append(f"`--write {_name_saved(file)}` saves the proof")
+    return Report(f"{verdict}:", answer.code, [*filter(None, said)], next_command="; ".join(steps))
+
+
+def _list_proved(answer: ProofAnswer, scope: ProofScope) -> list[str]:
     p, protocol = answer.result, answer.found.proof.of
     stated = (x for x in p.conditions.goals if hasattr(protocol, x) and x not in scope.left_out)
     live = (x.goal.name for x in p.conditions.rankings)
-    names = [*dict.fromkeys([*stated, *live, *p.proved_clauses])]
+    return [*dict.fromkeys([*stated, *live, *p.proved_clauses])]
+
+
+def _name_sizes(scope: ProofScope) -> str:
+    sizes = [f"at most {most} of {sort}" for sort, most in scope.limits.items()]
+    sizes += [f"the {size} of {name}" for name, size in scope.fixed.items()]
+    return join_names(sizes or ["every size"])
+
+
+def _state_theorem(answer: ProofAnswer, scope: ProofScope) -> str:
+    names, protocol = _list_proved(answer, scope), answer.found.proof.of
     claim = f"the properties {join_names(names)} hold" if names else "the goals of this proof hold"
     if len(names) == 1:
         claim = f"the property {names[0]} holds"
     subject = join_names(x.__name__ for x in roles_of(protocol) or [protocol])
-    sizes = [f"at most {most} of {sort}" for sort, most in scope.limits.items()]
-    sizes += [f"the {size} of {name}" for name, size in scope.fixed.items()]
     runs = "fair run" if scope.liveness else "run"
-    size = join_names(sizes or ["every size"])
-    return f"It is proved that {claim} in every {runs} of {subject}, for {size}."
+    return f"It is proved that {claim} in every {runs} of {subject}, for {_name_sizes(scope)}."
 
 
 def _state_gaps(scope: ProofScope) -> str:
@@ -126,11 +159,18 @@ def _name_files(answer: ProofAnswer, saved_as: str | None) -> str:
     file = answer.found.module.partition("::")[0]
     if not file.endswith((".py", ".tla")):
         return f"To cite it, name {answer.found.identity}."
-    if answer.inference is None or answer.inference.source.start.is_declared:
+    if not _is_unsaved(answer):
         lock = find_lock_file(answer.found.proof)
         record = f", {lock.name}" if lock is not None and is_lock_file(lock) else ""
         return f"To cite it, keep {file}{record} and the files that it imports."
     if saved_as is not None:
         return f"To cite it, keep {saved_as}, {file} and the files that they import."
-    saved = quote_word(f"{Path(file).with_suffix('')}_proof.py")
-    return f"To get a file that you can keep and cite, add `--write {saved}`."
+    return f"To get a file that you can keep and cite, add `--write {_name_saved(file)}`."
+
+
+def _is_unsaved(answer: ProofAnswer) -> bool:
+    return answer.inference is not None and not answer.inference.source.start.is_declared
+
+
+def _name_saved(file: str) -> str:
+    return quote_word(f"{Path(file).with_suffix('')}_proof.py")

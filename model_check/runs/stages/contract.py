@@ -11,6 +11,7 @@ from ....spec.lang.contract.monitoring import find_doubt, why_not_monitored
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import Model, NoFailure
 from ...answers.expectation import outcome_of
+from ...answers.stages import CLAUSE_WORDS, Detail
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Violated
 from ...checking import clause_plan
@@ -102,7 +103,9 @@ def _check_clauses(
     held, contract = (*sampled, *plan.evident), subject.contract
     assert contract is not None
     keys = (key_of_clause(x.model, clause, contract) for x in models for clause in held)
-    turn.tick(keys, f"contract: {'; '.join(said)}", *(f"  {x}: {MEANINGS[x]}" for x in held))
+    tested = " and ".join(CLAUSE_WORDS.get(x, x) for x in held)
+    meanings = (Detail(f"  {x}: {MEANINGS[x]}") for x in held)
+    turn.tick(keys, Detail(f"contract: {'; '.join(said)}", tested), *meanings)
     return Passed() if held else NotApplicable("no clause could be checked")
 
 

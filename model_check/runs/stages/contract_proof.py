@@ -11,6 +11,7 @@ from ....spec.lang.contract.monitoring import INVARIANTS, find_doubt, monitored
 from ....spec.lang.errors import SpecError
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import methods_of
+from ...answers.stages import Detail
 from ...answers.verdict import ExitCode
 from ...checking.clause_plan import describe_comparison, plan_clauses
 from ...explore.system import Gap
@@ -47,7 +48,7 @@ def run(subject: Proving, turn: Turn) -> Outcome:
         turn.tick(key_of_clause(answer.found.proof, x, contract) for x in proved)
         _explain(proof.of, [x for x in (*plan.monitored, *plan.left_out) if x not in proved], turn)
         if contract.promises("progress"):
-            turn.covered.append("left to `check`: progress (contract)")
+            turn.covered.append(Detail("left to `check`: progress (contract)", is_of_liveness=True))
         return Passed()
     result = replace(result, results={}, witnesses=replace(result.witnesses, broken=broken))
     subject.answer = replace(answer, result=result, code=ExitCode.SAFETY, inference=None)

@@ -27,6 +27,7 @@ from ....spec.lang.trial import state_promise
 from ....spec.lang.values import SubsetOf
 from ...answers.expectation import outcome_of
 from ...answers.instance_bounds import liveness_property_names
+from ...answers.stages import Detail
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Unknown, Verdict, Violated, headline, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
@@ -365,7 +366,8 @@ class ProgressCheck:
                 self._note_unknown(name, headline(verdict), why)
         if held:
             said = f"progress holds once faults end: {', '.join(dict.fromkeys(held))}"
-            self._turn.tick([PROGRESS], said)
+            line = Detail(said, "liveness in small models", is_of_liveness=True)
+            self._turn.tick([PROGRESS], line)
         return None
 
     def _excuse(self, model: Model, verdict: Verdict) -> str:

@@ -20,6 +20,7 @@ from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.protocol import methods_of
 from ...answers.expectation import outcome_of
 from ...answers.instance_bounds import liveness_property_names
+from ...answers.stages import Detail
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Verdict, Violated
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
@@ -89,7 +90,8 @@ def search_inherited_models(subject: Subject, turn: Turn) -> ModelResult | None:
             verdict = verdict.with_evidence(replace(verdict.evidence, remarks=remarks))
             return ModelResult(found, outcome_of(verdict, None))
         how = "a complete" if isinstance(verdict, Holds) else "a partial"
-        turn.tick([x.entry], f"{how} search of {x.describe()} found no violation")
+        tested = f"{how} search of {x.describe()}"
+        turn.tick([x.entry], Detail(f"{tested} found no violation", tested))
     return None
 
 

@@ -15,7 +15,10 @@ from ....spec.lang.errors import Span, SpecError, Unsupported, UsageError
 from ....spec.lang.model import Holds, Model
 from ....spec.lang.nodes.description import is_cluster
 from ...answers.expectation import outcome_of
+from ...answers.instance_bounds import instance_bounds_of
+from ...answers.instance_words import name_nodes
 from ...answers.phrases import pluralise
+from ...answers.stages import Detail, Searched
 from ...answers.text_report import ModelResult
 from ...answers.verdict import AssumptionFalse, ExitCode, Verdict, Violated
 from ...checking.check import RuntimeErrorWithTrace, check
@@ -149,7 +152,7 @@ class NodeGrowth:
         if campaign.failing is not None:
             return self._refute(campaign.failing)
         if self.has_sampled:
-            return Passed(campaign.sampling.describe_nodes())
+            return Passed()
         refusal = campaign.sampling.refusal
         if refusal and not all(why_not_sampled(x.model) for x in self._origins):
             return CannotRun(
@@ -207,7 +210,10 @@ class NodeGrowth:
         sampled = f"sampled: {sampling.describe()}"
         if tied := next(filter(None, (x.tied_to_size for x in campaign.growths)), None):
             sampled += f"; for more nodes, state in an @assumption which sizes {tied} fits"
-        turn.covered += [sampled, *describe_extent(sampling.extent)]
+        if sampling.runs:
+            nodes = sampling.describe_nodes(name_nodes(self._origins[0].model.protocol))
+            sampled = Detail(sampled, f"{pluralise(sampling.runs, 'random run')} on {nodes}")
+        turn.covered += [sampled, *map(Detail, describe_extent(sampling.extent))]
         self._describe_near_miss(turn)
         if sampling.fallback or not campaign.reading.is_translated:
             turn.covered += [IN_PYTHON, f"  {sampling.fallback or self._name_refusal()}"]
@@ -275,10 +281,7 @@ class NodeGrowth:
                 return failure
         finally:
             if turn.refuted is None and self._complete:
-                turn.covered += [
-                    f"searched completely: {self._describe_complete()}",
-                    *coverage.describe(),
-                ]
+                turn.covered += [self._describe_complete(), *coverage.describe()]
 
     def _list_checked_origins(self) -> list[int]:
         checked = {x.model.name for x in self._models}
@@ -356,7 +359,12 @@ class NodeGrowth:
         whole = [x for x in self._complete if names <= {*safety_names(x)}] or self._complete
         largest = [x for x in whole if not any(_is_smaller(x, y, bounds) for y in whole)]
         complete = dict.fromkeys(_describe_size(x, bounds) for x in largest)
-        return "; ".join(complete)
+        searched = tuple(
+            Searched(instance_bounds_of(x, x.universe()), tuple(safety_names(x)))
+            for x in largest
+            if x.name == LARGER_INSTANCE  # a written model has a result of its own
+        )
+        return Detail(f"searched completely: {'; '.join(complete)}", searched=searched)
 
     def _format_replay(self, origin: FoundModel, model: Model, flags: Sequence[str]) -> str:
         words = [*origin.words, *overrides_between(origin.model, model).words(), *flags]

@@ -29,6 +29,7 @@ from ...answers.evidence import CheckedProperty, ReportOnlyDetails
 from ...answers.expectation import outcome_of
 from ...answers.node_steps import format_node_step
 from ...answers.phrases import join_names, pluralise
+from ...answers.stages import Detail
 from ...answers.text_report import ModelResult
 from ...answers.verdict import ExitCode, Violated, Violation
 from ...checking.check import RuntimeErrorWithTrace
@@ -181,10 +182,12 @@ def _test_setting(
         return join_names([*map(str, fewer), pluralise(most, "node")])
 
     line = f"no stall on a clock (with real delays) after faults, in {runs:,} runs of"
-    turn.tick([PROGRESS], f"{line} {name(instances)}")
+    tested = f"{pluralise(runs, 'recovery')} from faults"
+    turn.tick([PROGRESS], Detail(f"{line} {name(instances)}", tested, is_of_liveness=True))
     for promise in goal.promises:
         if sizes := [x for x in kept if kept[x][promise]]:
-            turn.tick([promise], f"promise kept on {name(sizes)}: {state_promise(promise)}")
+            line = f"promise kept on {name(sizes)}: {state_promise(promise)}"
+            turn.tick([promise], Detail(line, "simulations of what each feature guarantees"))
     for promise, case in dict.fromkeys(x for y in kept.values() for x in y if isinstance(x, tuple)):
         message = f"this promise was not tried with {case}: {state_promise(promise).rstrip('.')}"
         if (gap := Gap(message, advice="allow that case", entry="refusals")) not in turn.warnings:
@@ -263,7 +266,8 @@ def _test_histories(turn: Turn, found: FoundModel, goal: RecoveryGoal, subject: 
         turn.refute(Refuted(ExitCode.SAFETY, lambda: failure, f"{LINEARIZABLE} violated"))
     elif result.checked:
         runs_said = f"{pluralise(result.checked, 'run')} of up to {CALLS} calls"
-        turn.tick([PROGRESS], f"{LINEARIZABLE} on a clock, with faults, in {runs_said}")
+        line = f"{LINEARIZABLE} on a clock, with faults, in {runs_said}"
+        turn.tick([PROGRESS], Detail(line, f"linearizability in {runs_said}"))
 
 
 def _warn_of_elections(elections: str) -> Remark:
@@ -336,7 +340,12 @@ def find_first_stall(
 def _verdict_of_stall(model: Model, stall: Stall, seconds: float) -> Violated:
     doc = "Once faults end, a quorum serves its clients and catches up."
     claim = ViolatedProperty(
-        PropertyKind.LIVENESS, NAME, doc, because=tuple(stall.lines), missed=stall.lines[1]
+        PropertyKind.LIVENESS,
+        NAME,
+        doc,
+        because=tuple(stall.lines),
+        missed=stall.lines[1],
+        blame=stall.cause,
     )
     return _verdict_of_run(model, claim, stall.past, seconds, (OPT_OUT,))
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ....spec.lang.errors import Span, shown_path
 from ....spec.lang.model import Model
+from ...answers.stages import Detail
 from ...rounds.campaign import Campaign
 from ...support.user_code import is_users_file
 
@@ -74,4 +75,4 @@ class BranchCoverage:
         if only_sampled := self._sampled - self._complete:
             yield f"branches that were seen only in samples: {_format_places(only_sampled)}"
         if not (never or only_sampled):
-            yield "every branch of your code ran within those instances"
+            yield Detail("every branch of your code ran within those instances")

@@ -18,6 +18,7 @@ from ....spec.lang.model import Model, NoViolationFound
 from ....spec.lang.protocol import Protocol
 from ...answers.expectation import outcome_of
 from ...answers.phrases import pluralise
+from ...answers.stages import Detail
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Verdict, Violated
 from ...discovery.companions import companions_of
@@ -174,7 +175,8 @@ class LargerInstances:
         if search.searched:
             what = "violation of a guarantee" if only_guarantees else "violation"
             where = pluralise(len(search.searched), "larger instance")
-            self._turn.covered.append(f"a short search of {where} found no {what}")
+            line = f"a short search of {where} found no {what}"
+            self._turn.covered.append(Detail(line, f"a partial search of {where}"))
         return None
 
 
