@@ -35,6 +35,7 @@ from .verdict import (
     Holds,
     Unknown,
     Verdict,
+    has_spent_budget,
     headline,
     holds_vacuously,
     violations_of,
@@ -49,13 +50,11 @@ MOST_NAMED = 6
 """A sentence counts the properties if there are more."""
 
 
-def has_short_report(result: ModelResult) -> bool:
-    """TLA+ keeps to the terms of TLC, and a pass in the lab has a table of costs."""
+def has_short_report(result: ModelResult, *, is_check: bool = True) -> bool:
+    """TLA+ keeps to the terms of TLC. The lab, ``bound`` and ``simulate`` share only failures."""
     if result.outcome is None or not isinstance(model := result.found.model, Model):
         return False
-    evidence = result.outcome.verdict.evidence
-    is_search = type(model) is Model and evidence.gates is None and not evidence.walks
-    return is_search or bool(violations_of(result.outcome.verdict))
+    return (is_check and type(model) is Model) or bool(violations_of(result.outcome.verdict))
 
 
 def format_one_report(
@@ -66,9 +65,10 @@ def format_one_report(
     marks: Marks | None,
     details: bool,
     advice: str = "",
+    is_check: bool = True,
 ) -> list[str]:
     """Format the report of a single model, with or without ``--details``."""
-    if details or not has_short_report(result):
+    if details or not has_short_report(result, is_check=is_check):
         return format_full_report(
             result, paint, width=width, marks=marks, details=details, advice=advice
         )
@@ -83,10 +83,12 @@ def format_check_report(
     marks: Marks | None,
     *,
     remarks: Sequence[Remark] = (),
+    named: Sequence[ModelResult] = (),
     advice: str = "",
 ) -> list[str]:
     """Format the report of some models, whose verdict is ``code``. ``remarks`` are those of all
-    models and of the ledger. A result that needs attention, or is alone, adds its own."""
+    models and of the ledger. A result that needs attention, or is alone, adds its own. The
+    verdict on one of the ``named`` results says which model it is."""
     noted = [x for x in results if x.needs_attention or len(results) == 1]
     noted = [x for x in noted if _verdict_of(x).evidence.remarks.qualifier != NOT_AWAITED]
     failed = sorted((x for x in noted if _has_failed(x)), key=lambda x: x.code is not code)
@@ -101,6 +103,8 @@ def format_check_report(
     for result in failed:
         outline = outline_of_counterexamples(result)
         report = _report_failure(result, paint, width, marks, is_repeat=outline in shown)
+        if result in named:
+            report = report._replace(covered=[f"The model is {result.found.identity}."])
         shown |= {outline} - {""}
         if result is failed[-1]:
             limits = [x for y in noted if y not in failed for x in _describe_unfinished(y)]
@@ -182,7 +186,10 @@ def _state_verdict(
         every = [*remarks, *(x for y in verdicts for x in y.evidence.warnings)]
         return f"{said}, but {explain_failed_pass(every)}."
     if code is not ExitCode.HOLDS:
-        return f"No verdict on {subject}: the check is unfinished, with no bug found so far."
+        stopped = [x for x in passed if isinstance(x, Unknown) and not has_spent_budget(x)]
+        reasons = dict.fromkeys(describe_stop_reason(x.why, x.evidence) for x in stopped)
+        why = "; ".join(reasons) or "the check did not finish"
+        return f"No verdict on {subject}: {why}. No bug was found so far."
     caveats = (x.evidence.remarks.caveat for x in passed)
     return next((f"{said}, but {x}." for x in caveats if x), f"{said}.")
 
@@ -239,9 +246,7 @@ def _describe_unfinished(result: ModelResult) -> Iterator[str]:
     if isinstance(verdict := _verdict_of(result), Unknown):
         evidence = verdict.evidence
         where = describe_instances(_protocol_of(result), [evidence.bounds])
-        why = describe_stop_reason(verdict.why, evidence)
-        count = count_states(evidence, details=False)
-        yield f"Only some runs were searched {where}: {why} ({count})."
+        yield f"Only some runs were searched {where} ({count_states(evidence, details=False)})."
 
 
 # -------------------------------------------------------------------------------------- a failure

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from ..explore.system import Gap, Remark
 from .ansi_colours import Colouriser
 from .phrases import pluralise
-from .terminal import wrap_note, wrap_words
+from .terminal import wrap_words
 from .verdict import ExitCode
 
 __all__ = ["Report", "colour_role_of", "explain_failed_pass"]
@@ -35,7 +35,7 @@ class Report(NamedTuple):
             lines.append((head and paint(colour_role_of(self.code), head)) + line[len(head) :])
             left -= len(line) + 1
         last = [*self.remarks, *[f"next: {self.next_command}"] * bool(self.next_command)]
-        return [*lines, *self.body, *(x for line in last for x in wrap_note(line, "", width))]
+        return [*lines, *self.body, *(f"  {x}" for x in last)]
 
 
 def colour_role_of(code: ExitCode) -> str:
@@ -47,4 +47,4 @@ def explain_failed_pass(remarks: Iterable[Remark]) -> str:
     gaps = len({(x.message, x.place) for x in remarks if isinstance(x, Gap)})
     if not gaps:
         return "--strict does not accept a note (exit code 15)"
-    return f"{pluralise(gaps, 'gap')} remain{'s' * (gaps == 1)}, as listed below (exit code 15)"
+    return f"not everything was checked ({pluralise(gaps, 'gap')}, exit code 15)"

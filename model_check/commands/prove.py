@@ -140,9 +140,7 @@ def _prove_targets(options: Options) -> int:
             if attempts and not options.quiet:
                 echo_lines("")
             notes += certifier.report_lines(one.identity, paint) if certifier else ()
-            if len(found) > 1 and not (options.quiet or options.details):
-                echo_lines(f"{one.identity}:")
-            print_proof_answer(answer, options, paint, notes)
+            print_proof_answer(answer, options, paint, notes, is_alone=len(found) == 1)
             warnings.update(answer.warnings)
         return answer
 
@@ -286,13 +284,23 @@ def choose_query_folder(
 
 
 def print_proof_answer(
-    answer: ProofAnswer, options: Options, paint: Colouriser, notes: Sequence[str] = ()
+    answer: ProofAnswer,
+    options: Options,
+    paint: Colouriser,
+    notes: Sequence[str],
+    *,
+    is_alone: bool,
 ) -> None:
     if not options.quiet:
-        details, file = options.details, options.write
-        echo_wrapped(
-            format_proof_report(answer, paint, details=details, saved_as=file, notes=notes)
+        lines = format_proof_report(
+            answer,
+            paint,
+            details=options.details,
+            saved_as=options.write,
+            notes=notes,
+            is_alone=is_alone,
         )
+        echo_wrapped(lines)
         return
     echo_wrapped([format_headline(answer.found, answer.result, paint)])
     if answer.result.minimal is not None:

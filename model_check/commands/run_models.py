@@ -448,7 +448,7 @@ class ModelCommandRunner:
         code, results = plans.code, self.models.results
         code = worst_exit_code([code, *[ExitCode.VACUOUS] * bool(self._gaps)])
         if self._is_short and results and all(map(has_short_report, results)):
-            self.print_short_report(code)
+            self.print_short_report(plans, code)
             self.raise_error_of(plans)
             print_count_of_skipped_slow(left_out, "model")
             self.write_counterexample_outputs(results)
@@ -492,18 +492,18 @@ class ModelCommandRunner:
             self.print_result(result, alone=False)
         return result
 
-    def print_short_report(self, code: ExitCode) -> None:
+    def print_short_report(self, plans: ModelPlans, code: ExitCode) -> None:
         results, marks = self.models.results, diagram_characters(self.options)
         decisive = [x for x in results if x.code is code]
         if results[1:] and not code:  # an expected counterexample is not shown then
             decisive = [x for x in decisive if x.outcome and not violations_of(x.outcome.verdict)]
         advice = suggest_next_command(self.command, decisive[0], self.options) if decisive else ""
-        remarks = self.list_all_warnings()
-        echo_wrapped(
-            format_check_report(
-                results, code, self.paint, width(), marks, remarks=remarks, advice=advice
-            )
+        remarks, written = self.list_all_warnings(), len(self._written)
+        named = [x for x in results if x not in plans.failures and written > 1]
+        lines = format_check_report(
+            results, code, self.paint, width(), marks, remarks=remarks, named=named, advice=advice
         )
+        echo_wrapped(lines)
 
     def print_last_results(self, plans: ModelPlans, *, alone: bool) -> None:
         """Print the results that had to wait for all stages."""
@@ -611,7 +611,13 @@ class ModelCommandRunner:
         marks = None if is_module else diagram_characters(options)
         advice = suggest_next_command(self.command, result, options) if alone else ""
         shown = format_one_report(
-            result, self.paint, width=width(), marks=marks, details=options.details, advice=advice
+            result,
+            self.paint,
+            width=width(),
+            marks=marks,
+            details=options.details,
+            advice=advice,
+            is_check=self.command == "check",
         )
         echo_wrapped(shown if alone else ["", *shown, ""])
         if options.coverage and not verdict.evidence.remarks.is_translated:

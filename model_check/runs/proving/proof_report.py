@@ -52,11 +52,14 @@ def format_proof_report(
     details: bool = False,
     saved_as: str | None = None,
     notes: Sequence[str] = (),
+    is_alone: bool = True,
 ) -> list[str]:
     """Format the report of a proof. It fits a screen, unless ``details`` adds the instances, the
     lemmas, every obligation and the statistics. ``saved_as`` is the file for its inferred lemmas,
-    and ``notes`` are about the files that the command has written."""
+    and ``notes`` are about the files that the command has written. Unless it ``is_alone``, the
+    verdict says which proof it is."""
     one, p = answer.found, answer.result
+    name = f"{one.identity} of " * (not is_alone) + name_subject(one.proof.of)
     label, reason = _judge(p)
     is_interrupted = answer.code is ExitCode.INTERRUPTED
     if (answer.timed_out or is_interrupted) and (answer.inference is None or p.is_stopped):
@@ -64,12 +67,9 @@ def format_proof_report(
     remarks = [line for x in answer.warnings for line in format_warning(x)]
     is_proved = p.code is ExitCode.HOLDS and answer.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
     if is_proved and p.scope is not None and not details:
-        remarks[:0] = (x.removeprefix("  ") for x in (*_list_caveats(answer, paint), *notes))
-        return (
-            report_theorem(answer, p.scope, saved_as)
-            ._replace(remarks=remarks)
-            .format(paint, width())
-        )
+        caveats = (x.removeprefix("  ") for x in (*_list_caveats(answer, paint), *notes))
+        report = report_theorem(answer, p.scope, name, saved_as)
+        return report._replace(remarks=[*caveats, *remarks]).format(paint, width())
     body = [*_format_body(answer, paint, details=details, written=saved_as is not None)]
     body += *notes, *(paint("open", f"  {x}") for x in remarks), *suggest_next_step(answer)
     if details:
@@ -77,7 +77,6 @@ def format_proof_report(
         theorem = wrap_words(summarise_theorem(answer, saved_as), "  ", "  ", width())
         title = f"{one.identity} of {name_protocol(one.proof.of)}"
         return [f"{title}: {verdict}; {format_duration(p.seconds)}", *body, *theorem]
-    name = name_subject(one.proof.of)
     openings = {FALSE: f"Bug found in {name}: ", OPEN: f"{name} is neither proved nor refuted: "}
     opening = openings.get(label, f"No whole proof of {name}: {label}")
     return Report(f"{opening}{reason}.", answer.code, body=body).format(paint, width())

@@ -12,7 +12,6 @@ from ....spec.lang.nodes.overrides import list_restricting_overrides
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.restriction import IMPORTED_FROM
 from ....spec.lang.source import method_ast
-from ...answers.instance_bounds import name_subject
 from ...answers.phrases import join_names
 from ...answers.short_report import Report, explain_failed_pass
 from ...answers.stages import CLAUSE_WORDS, Detail
@@ -37,11 +36,13 @@ def summarise_theorem(answer: ProofAnswer, saved_as: str | None = None) -> str:
     return " ".join(filter(None, [*said, _name_files(answer, saved_as)]))
 
 
-def report_theorem(answer: ProofAnswer, scope: ProofScope, saved_as: str | None) -> Report:
+def report_theorem(
+    answer: ProofAnswer, scope: ProofScope, subject: str, saved_as: str | None
+) -> Report:
     """Return the short report of a whole proof, without its remarks."""
     names = [CLAUSE_WORDS.get(x, x) for x in _list_proved(answer, scope)]
     claim = f"{join_names(names or ['the goals of this proof'])} hold{'s' * (len(names) == 1)}"
-    verdict = f"{name_subject(answer.found.proof.of)} is proved for {_name_sizes(scope)}"
+    verdict = f"{subject} is proved for {_name_sizes(scope)}"
     said = [f"{claim} in every {'fair ' * bool(scope.liveness)}run."]
     if answer.code is ExitCode.VACUOUS:
         verdict += f", but {explain_failed_pass(answer.warnings)}"
