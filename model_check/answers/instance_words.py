@@ -78,7 +78,7 @@ def _name_sort(protocol: type[Any], sort: type[Any]) -> str:
     if sort.__name__.lower() != "id":
         return re.sub(r"(?<=[a-z])(?=[A-Z])", " ", sort.__name__).lower()
     noun = re.match(r"An? ([a-z]+)\.", vars(sort).get("__doc__") or "")
-    return noun[1] if noun else "node" if roles_of(protocol) else "ID"
+    return noun[1] if noun else "node" if roles_of(protocol) else "identifier"
 
 
 def _list_parts(protocol: type[Any], bounds: InstanceBounds) -> list[str]:
@@ -91,7 +91,9 @@ def _list_parts(protocol: type[Any], bounds: InstanceBounds) -> list[str]:
         else f"{x}={n}"
         for x, n in sorted(bounds.sizes, key=lambda x: x[0] not in nodes)
     ]
-    return [*(sizes or ["this model"]), *_list_conditions(protocol, bounds)]
+    first = max(len(nodes), 1)
+    main = join_names(sizes[:first] or ["this model"])
+    return [main, *sizes[first:], *_list_conditions(protocol, bounds)]
 
 
 def _list_conditions(protocol: type[Any], bounds: InstanceBounds) -> Iterator[str]:

@@ -36,7 +36,7 @@ def format_violations(
             lines += format_node_counterexample(each, model, paint, width, is_named=not lines)
         else:
             cause = find_cause(run, model)
-            lines += wrap(f"cause: {cause.describe()}", "", "  ", width) if cause else []
+            lines += wrap(f"cause: {cause.describe()}", "", "    ", width) if cause else []
             read, step = list_read_names(model, each.claim.name), cause.step if cause else None
             lines += [*said, "", *_format_run(run, read, step, paint, width, marks)]
         lines, shown = [*lines, *[""] * (each is not violations[-1].counterexample)], run

@@ -125,9 +125,9 @@ from .main_command import EXIT_CODES, YOUNG_IN_STAGES, main
     "larger sizes and other constants. [default: BALLOTPROOF_EFFORT, or 1]",
 )
 @click.option(
-    "--seed", type=click.IntRange(min=0), help="The seed of the search by rounds. [default: 0]"
+    "--seed", type=click.IntRange(min=0), help="The seed of the random runs. [default: 0]"
 )
-@click.option("--run", metavar="STEPS", help="Replay a run that the search by rounds has printed.")
+@click.option("--run", metavar="STEPS", help="Replay a random run that a report has printed.")
 @CONFIG
 @output_file_option(
     "--replay-module",

@@ -58,6 +58,7 @@ if TYPE_CHECKING:
     "--bounded", is_flag=True, help="Check the proof's finite instances, with counterexamples."
 )
 @click.option(
+    "--obligation",
     "--cell",
     "cells",
     metavar="NAME",
@@ -145,7 +146,7 @@ if TYPE_CHECKING:
 @click.option(
     "--lock/--no-lock",
     default=None,
-    help="Not with --bounded: save the record of a finished proof of FILE.py as FILE.lock, so that "
+    help="Not with --bounded: save a finished proof of FILE.py as FILE.lock, so that "
     "it replays without a search; or ignore such files. [default: replay them]",
 )
 @click.option(
@@ -213,8 +214,8 @@ def prove(**given: Any) -> int:
       ballotproof prove paxos.single_decree
       ballotproof prove paxos.single_decree --solver both --details
       ballotproof prove mine_lemmas.py --lock
-      ballotproof prove mine.py::MyProof --cell accept
-      ballotproof prove --bounded mine.py --cell accept/agreement
+      ballotproof prove mine.py::MyProof --obligation accept
+      ballotproof prove --bounded mine.py --obligation accept/agreement
       ballotproof prove voting --smtlib queries
       ballotproof prove Foo.tla
       ballotproof prove paxos.single_decree --certify certificates

@@ -108,9 +108,9 @@ def _prove_targets(options: Options) -> int:
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
-        raise UsageError("--minimise needs the whole proof; leave out --cell")
+        raise UsageError("--minimise needs the whole proof; leave out --obligation")
     if options.certify is not None and options.cells:
-        raise UsageError("--certify needs every proof obligation; leave out --cell")
+        raise UsageError("--certify needs every proof obligation; leave out --obligation")
     graph = validate_lemma_graph_path(options, len(found))
     certifier = None if options.certify is None else Certifier(Path(options.certify), found)
     if options.smtlib is not None:
@@ -225,7 +225,10 @@ def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
         if lines := [*format_local_failure(answer)]:
             state = "the search for a bug, or for another proof, goes on"
             print(
-                f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr
+                f"{answer.found.identity}: not proved so far; {state}",
+                *lines,
+                sep="\n",
+                file=sys.stderr,
             )
             return
         lines = [*format_open_obligations(answer, colouriser_for(sys.stderr), details=False)]
@@ -235,7 +238,12 @@ def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
         if answer.inference and may_start_argument(answer.inference.source.start):
             stop = f"Ctrl-C ends the search, and writes {options.write} for your own lemmas"
             lines.append(f"  {stop if options.write else advise_starter_file(answer.found.module)}")
-        print(f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr)
+        print(
+            f"{answer.found.identity}: not proved so far; {state}",
+            *lines,
+            sep="\n",
+            file=sys.stderr,
+        )
 
 
 def validate_lemma_graph_path(options: Options, proofs: int) -> Path | None:

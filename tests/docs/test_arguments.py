@@ -74,6 +74,6 @@ def test_a_proof_of_the_gallery_is_certified_and_its_unsafe_twin_is_not_proved(n
     old, new, lemma = TWINS[name]
     text = (tmp_path / f"{name}.py").read_text("utf-8")
     (tmp_path / f"{name}.py").write_text(text.replace(old, new, 1), "utf-8")
-    code, said = run_here([*command, "--cell", lemma], tmp_path)
+    code, said = run_here([*command, "--obligation", lemma], tmp_path)
     assert code in (12, 14)
     assert re.search(rf"{lemma} +(false|not inductive)", said), said

@@ -47,7 +47,7 @@ def test_a_record_is_up_to_date(target):
 
 
 def replay_records(target):
-    advice = f"renew the record with `ballotproof prove {target} --all --lock`"
+    advice = f"renew the lock file with `ballotproof prove {target} --all --lock`"
     for proof in (x.proof for x in find_proofs(target)):
         assert read_own_record(proof), f"{find_lock_file(proof)} lacks {proof.name}; {advice}"
         result = prove(proof, ProverSettings(), cache=False, locks=True)

@@ -101,8 +101,8 @@ def describe_stall(
     changes = [*_describe_changes(cluster, cluster.steps[len(past) :])]
     if cluster.broken is not None:
         claim, happened = cluster.broken.args
-        first_line = "The cluster recovers from its faults, and then breaks a promise."
-        said = [first_line, f"{happened}.", *changes, f"The promise: {claim}"]
+        first_line = "The cluster recovers from its faults, and then breaks a guarantee."
+        said = [first_line, f"{happened}.", *changes, f"The guarantee: {claim}"]
         return Stall(past, [*said, "The nodes end so:", *states])
     behind = cluster.list_laggards()
     ignored = _observe(cluster, behind or healthy)

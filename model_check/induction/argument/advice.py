@@ -64,7 +64,7 @@ def advise(encoder: QueryEncoder, cell: ProofObligation, failure: Failure) -> Ad
         )
     reason = REASONS[obstacle]
     is_implication = cell.part is ObligationKind.IMPLIED
-    only = f"--cell {cell.property_name if is_implication else _quote(cell.name)}"
+    only = f"--obligation {cell.property_name if is_implication else _quote(cell.name)}"
     if obstacle is Obstacle.LITTLE_EFFORT:
         return Advice(obstacle, reason, "give it the full effort", options=only)
     name = "defined" if cell.part is ObligationKind.DEFINED else cell.property_name

@@ -51,7 +51,7 @@ class InstanceProofVerdict(Enum):
     """The verdict on a proof for one instance. The values appear in JSON output."""
 
     INDUCTIVE = "inductive on this instance"
-    IN_PART = "in part: the cells asked for hold"
+    IN_PART = "in part: the obligations asked for hold"
     NOT_INDUCTIVE = "not inductive"
     REFUTED = "a claim is false"
     MISTAKEN = "a mistake at run time"
@@ -183,7 +183,9 @@ class InstanceProofResult:
         elif self.timed_out:
             lines.append("  --time gives it longer; --solver cadical is faster on large instances")
         elif not details and (more or self.outcome is InstanceProofVerdict.UNKNOWN):
-            lines.append("  --details shows the table of all obligations; --cell NAME checks one")
+            lines.append(
+                "  --details shows the table of all obligations; --obligation NAME checks one"
+            )
         return lines
 
     def _describe_reachability(self, j: DiagnosedCti, paint: Colouriser) -> Iterator[str]:

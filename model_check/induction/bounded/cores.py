@@ -82,7 +82,7 @@ class OnDemand:
             case ObligationStatus.FAILS:
                 raise NotInductive(
                     f"{NOT_INDUCTIVE} in the instance `{finite.model.name}`; "
-                    f"`prove --bounded --cell {cell.name}` shows the step"
+                    f"`prove --bounded --obligation {cell.name}` shows the step"
                 )
             case _:
                 return None

@@ -1,6 +1,6 @@
 """The names of proof obligations and of their hypotheses, as values and as text.
 
-Reports, ``--cell``, the keys of ``Proof(lemmas=...)``, the cache and records have them as text.
+Reports, ``--obligation``, ``Proof(lemmas=...)``, the cache and lock files have them as text.
 Only this module knows how that text is put together.
 """
 

@@ -136,7 +136,7 @@ def parse_lock(data: bytes) -> dict[str, Record]:
     try:
         header = msgspec.json.decode(data, type=_Header)
         if header.format != FORMAT:
-            raise UnreadableRecordError("it is not a record of ballotproof")
+            raise UnreadableRecordError("it is not a lock file of ballotproof")
         if header.version != VERSION:
             raise UnreadableRecordError(f"its format is not version {VERSION}")
         return msgspec.json.decode(data, type=_Lock).proofs

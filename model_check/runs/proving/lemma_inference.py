@@ -183,7 +183,7 @@ def validate_inference_options(
         if options.write is not None:
             raise UsageError("--write is for inferred proofs; add --auto")
     elif options.cells:
-        raise UsageError("inference needs every proof obligation; leave out --cell")
+        raise UsageError("inference needs every proof obligation; leave out --obligation")
     beyond = (f for f in found if f.proof.rankings or f.proof.refinements)
     if ranked := next((f for f in beyond if starts.starting_proof_for(f)), None):
         what = "rankings" if ranked.proof.rankings else "refinements"
@@ -213,7 +213,7 @@ def write_inferred_proof(
         else:
             is_proved = made.code is ExitCode.HOLDS
             text = source.format_proof_file(path.parent, is_proved=is_proved, is_open=is_open)
-            does = "shows what is still open" if is_open else "checks it without searching"
+            does = "shows what is not yet proved" if is_open else "checks it without searching"
         copy = write_file(path, text, force=True)
     except OSError as error:
         raise UsageError(f"{path} cannot be written: {error.strerror}") from error

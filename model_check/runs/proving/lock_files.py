@@ -28,7 +28,7 @@ def validate_lock_option(options: Options, *, infers: bool) -> None:
         raise UsageError("--lock saves the proof as it is written; leave out --minimise")
     if options.cells or options.selected_properties:
         raise UsageError(
-            "--lock needs the whole proof; leave out --cell, --property and --invariant"
+            "--lock needs the whole proof; leave out --obligation, --property and --invariant"
         )
 
 

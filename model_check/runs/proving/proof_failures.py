@@ -331,7 +331,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield "  next: correct the code, and run this again"
     elif p.is_stalled and answer.inference is None and (stuck := find_stuck(p.unproved)):
         yield "  next: apply the remedy, and try this obligation alone"
-        yield f"    {prove} --cell {quote_word(stuck.name)}"  # never wrapped
+        yield f"    {prove} --obligation {quote_word(stuck.name)}"  # never wrapped
     elif answer.code is ExitCode.INTERRUPTED and (
         answer.inference is None or (answer.inference.log and not answer.inference.is_exhausted)
     ):
@@ -389,5 +389,5 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         if answer.cti or all(r.reason.startswith(NOT_INDUCTIVE) for r in asked):
             yield "  A lemma may be missing; `--bounded` says whether such a state is reachable."
         else:
-            yield "  An open proof obligation is neither proved nor refuted; try `--bounded`."
+            yield "  Such a proof obligation is neither proved nor refuted; try `--bounded`."
         yield f"  next: `{prove} --auto` looks for lemmas"

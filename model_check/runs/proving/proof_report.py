@@ -17,6 +17,7 @@ from ...answers.terminal import width, wrap_words
 from ...answers.text_report import format_warning
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
+from ...discovery.tla_model import is_tla_target
 from ...explore.system import Gap
 from ...induction.solving.prover import ProofStatus
 from ..plans.names import CONTRACT
@@ -66,19 +67,23 @@ def format_proof_report(
         label, reason = OPEN, "interrupted" if is_interrupted else "the time limit was reached"
     remarks = [line for x in answer.warnings for line in format_warning(x)]
     is_proved = p.code is ExitCode.HOLDS and answer.code in (ExitCode.HOLDS, ExitCode.VACUOUS)
-    if is_proved and p.scope is not None and not details:
+    is_short = not (details or is_tla_target(one.module))  # TLA+ keeps its headline, as in `check`
+    if is_proved and p.scope is not None and is_short:
         caveats = (x.removeprefix("  ") for x in (*_list_caveats(answer, paint), *notes))
         report = report_theorem(answer, p.scope, name, saved_as)
         return report._replace(remarks=[*caveats, *remarks]).format(paint, width())
     body = [*_format_body(answer, paint, details=details, written=saved_as is not None)]
     body += *notes, *(paint("open", f"  {x}") for x in remarks), *suggest_next_step(answer)
-    if details:
+    if not is_short:
         verdict = paint("open" if label == OPEN else colour_role_of(p.code), label + reason)
         theorem = wrap_words(summarise_theorem(answer, saved_as), "  ", "  ", width())
         title = f"{one.identity} of {name_protocol(one.proof.of)}"
         return [f"{title}: {verdict}; {format_duration(p.seconds)}", *body, *theorem]
-    openings = {FALSE: f"Bug found in {name}: ", OPEN: f"{name} is neither proved nor refuted: "}
-    opening = openings.get(label, f"No whole proof of {name}: {label}")
+    openings = {
+        FALSE: f"Bug found in {name}: ",
+        OPEN: f"{name} is not proved, and no bug was found: ",
+    }
+    opening = openings.get(label, f"No full proof of {name}: {label}")
     return Report(f"{opening}{reason}.", answer.code, body=body).format(paint, width())
 
 

@@ -136,7 +136,7 @@ def list_owed(subject: Subject) -> Iterator[tuple[object, Gap]]:
         yield PROGRESS, Gap("progress was not checked", advice=TO_ACCEPT, entry="progress")
     # A call that chooses the nodes may have too few for a trial: two have no minority.
     for promise in recovery[0].promises if recovery and not subject.keeps_nodes else ():
-        message = f"this promise was never tried: {state_promise(promise).removesuffix('.')}"
+        message = f"this guarantee was never tried: {state_promise(promise).removesuffix('.')}"
         advice = (
             "its trial needs a stable leader, in the state that the feature itself would reach, "
             "and the feature's requests in the annotation of your `on_request`"

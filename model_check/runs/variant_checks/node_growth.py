@@ -210,7 +210,7 @@ class NodeGrowth:
         sampled = f"sampled: {sampling.describe()}"
         if tied := next(filter(None, (x.tied_to_size for x in campaign.growths)), None):
             sampled += f"; for more nodes, state in an @assumption which sizes {tied} fits"
-        if sampling.runs:
+        elif sampling.runs:
             nodes = sampling.describe_nodes(name_nodes(self._origins[0].model.protocol))
             sampled = Detail(sampled, f"{pluralise(sampling.runs, 'random run')} on {nodes}")
         turn.covered += [sampled, *map(Detail, describe_extent(sampling.extent))]
@@ -228,7 +228,7 @@ class NodeGrowth:
         if (run := self.campaign.near_miss) is not None:
             flags = ["--run", format_script(run.script)]
             turn.covered += [
-                f"near miss: a run breaks the intermediate property {run.violated}, "
+                f"a run breaks the helper invariant {run.violated}, "
                 "but no run from there broke a guarantee",
                 f"  {self._format_replay(self._origins[run.origin], run.model, flags)}",
             ]

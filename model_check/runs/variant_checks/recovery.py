@@ -181,15 +181,15 @@ def _test_setting(
         *fewer, most = sorted(sizes)
         return join_names([*map(str, fewer), pluralise(most, "node")])
 
-    line = f"no stall on a clock (with real delays) after faults, in {runs:,} runs of"
+    line = f"no stall in a timed simulation after faults, in {runs:,} runs of"
     tested = f"{pluralise(runs, 'recovery')} from faults"
     turn.tick([PROGRESS], Detail(f"{line} {name(instances)}", tested, is_of_liveness=True))
     for promise in goal.promises:
         if sizes := [x for x in kept if kept[x][promise]]:
-            line = f"promise kept on {name(sizes)}: {state_promise(promise)}"
+            line = f"guarantee kept on {name(sizes)}: {state_promise(promise)}"
             turn.tick([promise], Detail(line, "simulations of what each feature guarantees"))
     for promise, case in dict.fromkeys(x for y in kept.values() for x in y if isinstance(x, tuple)):
-        message = f"this promise was not tried with {case}: {state_promise(promise).rstrip('.')}"
+        message = f"this guarantee was not tried with {case}: {state_promise(promise).rstrip('.')}"
         if (gap := Gap(message, advice="allow that case", entry="refusals")) not in turn.warnings:
             turn.warnings.append(gap)
 
@@ -266,7 +266,7 @@ def _test_histories(turn: Turn, found: FoundModel, goal: RecoveryGoal, subject: 
         turn.refute(Refuted(ExitCode.SAFETY, lambda: failure, f"{LINEARIZABLE} violated"))
     elif result.checked:
         runs_said = f"{pluralise(result.checked, 'run')} of up to {CALLS} calls"
-        line = f"{LINEARIZABLE} on a clock, with faults, in {runs_said}"
+        line = f"{LINEARIZABLE} in a timed simulation with faults, in {runs_said}"
         turn.tick([PROGRESS], Detail(line, f"linearizability in {runs_said}"))
 
 
@@ -297,7 +297,7 @@ def _explain_crash(failure: HandlerFailed) -> RuntimeErrorWithTrace:
         raise UsageError(f"without the cluster's init(), {failure.error.message}")
     error = RuntimeErrorWithTrace(failure.error, None)
     error.advice = "a running node would crash here; the run below shows the cause"
-    error.instance = f"{pluralise(_count_nodes(model), 'node')} on a clock"
+    error.instance = f"{pluralise(_count_nodes(model), 'node')} in a timed simulation"
     if behaviour is not None and is_repeated and len(steps) <= MOST_DRAWN:
         error.behaviour = replace(behaviour, _failing=show(steps[-1]))
     else:
@@ -322,7 +322,7 @@ def find_first_stall(
 
     def report(shard: int, share: float) -> None:
         poll_deadline()
-        report_stage("progress on a clock", (shard + share) / shards)
+        report_stage("timed simulation", (shard + share) / shards)
 
     def passes(shard: int) -> bool:
         with suppress(Exception):

@@ -149,7 +149,7 @@ def test_a_proof_without_initial_states_is_vacuous(run, command):
     assert run(f"{command} SPEC -j 1", text.replace("NEVER", "require(b != b)") + PROOF)[0] == 15
 
 
-@pytest.mark.parametrize("command", ["prove", "prove --bounded --cell init/defined"])
+@pytest.mark.parametrize("command", ["prove", "prove --bounded --obligation init/defined"])
 def test_a_mistake_in_init_is_the_authors(run, command):
     text = COUNTER.replace("self.n = 0", "self.n = 1 // (1 if b else 0)")
     text = text.replace("init(self)", "init(self, b: bool)")

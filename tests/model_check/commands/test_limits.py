@@ -137,7 +137,7 @@ from ballotproof.model_check.support.supervision import tell_supervisor
 proofs.warn_of_vacuous_proof = lambda *_: tell_supervisor(time_s=0.1) or sum(range(10**12))
 main()
 """
-    words = ["prove", "voting", "--cell", "init/agreement", "--time", "1h"]
+    words = ["prove", "voting", "--obligation", "init/agreement", "--time", "1h"]
     done = subprocess.run(
         [sys.executable, "-c", late, *words], capture_output=True, text=True, check=False
     )

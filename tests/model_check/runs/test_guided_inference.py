@@ -243,7 +243,7 @@ def test_an_open_obligation_is_shown_once_while_the_search_goes_on(monkeypatch):
     monkeypatch.setattr(inference, "SHOW_AFTER", 0)
     run = prove(CASES / "epochs.py", "--no-cache")
     assert run.exit_code == 0
-    assert run.stderr.count("open so far; the search goes on") == 1
+    assert run.stderr.count("not proved so far; the search goes on") == 1
     assert "a counterexample to induction for one_per_epoch" in run.stderr
     assert "counterexample to induction for" not in run.stdout
 

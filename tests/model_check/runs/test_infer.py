@@ -402,7 +402,7 @@ def test_the_time_limit_is_respected() -> None:
         (["--auto"], "needs a target"),
         (["voting", "--write", "proof.py"], "add --auto"),
         (["voting", "--auto", "--bounded"], "leave out --bounded"),
-        (["voting", "--auto", "--cell", "join"], "leave out --cell"),
+        (["voting", "--auto", "--obligation", "join"], "leave out --obligation"),
         (["voting", "--auto", "--write", "proof.txt"], "such as proof.py"),
         (["voting", "--auto", "--write", "no/such/folder.py"], "there is no folder"),
     ],

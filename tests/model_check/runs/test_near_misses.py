@@ -94,5 +94,7 @@ def test_a_pass_answers_early_and_mentions_its_near_miss(tmp_path, monkeypatch):
     first, *rest = result.output.splitlines()
     assert result.exit_code == 0, result.output
     assert re.fullmatch(r"so far: no bug was found in [\d,]+ sampled runs .*goes on", first)
-    replay = next(b for a, b in itertools.pairwise(rest) if a.startswith("near miss: "))
+    replay = next(
+        b for a, b in itertools.pairwise(rest) if "a run breaks the helper invariant" in a
+    )
     assert "violate nothing" in CliRunner().invoke(main, replay.split()[3:]).output

@@ -129,7 +129,9 @@ def test_own_quorums_do_not_excuse_a_broken_promise(text, said, try_on_a_clock):
 def test_a_correct_variant_keeps_its_promises_with_its_own_quorums(quorums, try_on_a_clock):
     text = f"{HEAD}class Mine(PreVote, CheckQuorum, Transfer):{quorums}"
     outcome, said = try_on_a_clock(text, effort=0.1)
-    assert (outcome, said.count("promise kept on"), "not tried" in said) == (Passed, 3, False), said
+    assert (outcome, said.count("guarantee kept on"), "not tried" in said) == (Passed, 3, False), (
+        said
+    )
 
 
 NO_SINGLE_VOTER = """class Mine(JointConsensus):
@@ -140,7 +142,7 @@ NO_SINGLE_VOTER = """class Mine(JointConsensus):
 
 def test_a_change_that_only_the_variant_refuses_is_reported_as_not_tried(try_on_a_clock):
     outcome, said = try_on_a_clock(HEAD + NO_SINGLE_VOTER, effort=0.1)
-    gap = "this promise was not tried with a change that `may_reconfigure` refuses"
+    gap = "this guarantee was not tried with a change that `may_reconfigure` refuses"
     assert (outcome, said.count(gap)) == (Passed, 1), said
     outcome, said = try_on_a_clock(f"{HEAD}class Mine(JointConsensus): ...\n", effort=0.1)
     assert (outcome, said.count(gap)) == (Passed, 0), said
@@ -149,8 +151,8 @@ def test_a_change_that_only_the_variant_refuses_is_reported_as_not_tried(try_on_
 def test_a_pass_names_each_promise_with_its_sizes(try_on_a_clock):
     outcome, said = try_on_a_clock(f"{HEAD}class Mine(ReadIndex): ...\n", effort=0.1)
     assert outcome is Passed
-    assert "promise kept on 3, 4 and 5 nodes: Every server answers a read" in said
-    assert "linearizable on a clock, with faults, in 1 run of up to 200 calls" in said
+    assert "guarantee kept on 3, 4 and 5 nodes: Every server answers a read" in said
+    assert "linearizable in a timed simulation with faults, in 1 run of up to 200 calls" in said
 
 
 THREE_BITS = """class Mine(ReadIndex):

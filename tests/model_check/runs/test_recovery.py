@@ -38,7 +38,7 @@ def test_the_goal_of_a_base_is_tested_beside_a_further_role(tmp_path, condition,
     found = Turn(Deadline(None), {})
     outcome = run(Subject(find_models(str(file)), Options(effort=0.5)), found)
     assert type(outcome) is (Refuted if stalls else Passed)
-    said = "no stall on a clock (with real delays) after faults, in 192 runs of 3, 4 and 5 nodes"
+    said = "no stall in a timed simulation after faults, in 192 runs of 3, 4 and 5 nodes"
     assert found.covered == [said] * (not stalls)
 
 

@@ -90,7 +90,7 @@ def test_a_size_that_the_requests_do_not_fit_is_named(data, tmp_path):
     [
         ("endless_transfer", 13, "fail to output a new command"),
         ("purged_log", 13, "fail to catch up while no client asks"),
-        ("shrinking_group", 0, "no stall on a clock"),
+        ("shrinking_group", 0, "no stall in a timed simulation"),
         ("two_removals", 12, "state_machine_safety violated"),
         ("removed_leader", 13, "does nothing on RequestVote"),
         ("cleared_vote", 12, "violated"),

@@ -125,4 +125,6 @@ def test_a_long_search_for_a_variant_says_how_to_start_a_file(tmp_path, monkeypa
     without_rules = VARIANT.replace("raft", "lease").replace("Raft", "Lease")
     (tmp_path / "marked.py").write_text(without_rules, "utf-8")
     _, said = run_here(["prove", "marked.py", "--jobs=1"], tmp_path)
-    assert re.search(r"open so far; the search goes on\n.*--write marked_lemmas.py", said), said
+    assert re.search(r"not proved so far; the search goes on\n.*--write marked_lemmas.py", said), (
+        said
+    )

@@ -134,7 +134,7 @@ def run_or_hang(self, **options):
 ProofSearch.run = run_or_hang
 main()
 """
-    prove(tmp_path, LOW + LAST, "--cell", "init/low")
+    prove(tmp_path, LOW + LAST, "--obligation", "init/low")
     words = [sys.executable, "-c", stuck, "prove", "relay.py", "--jobs=1", "--no-cache"]
     done = subprocess.run(words, capture_output=True, text=True, check=False, cwd=tmp_path)
     assert (done.returncode, read_counts(done.stdout)["proved"] >= 3) == (14, True)
@@ -193,11 +193,13 @@ def test_a_search_that_has_raised_an_error_starts_again(tmp_path, monkeypatch):
 )
 def test_each_name_in_a_report_selects_its_obligation(tmp_path, name, tried):
     same = define("same", "all(m.stamp.number > -2 for m in self.notes)", 'follows_from=["low"]')
-    proof = read_answer(prove(tmp_path, LOW + same, "--no-cache", "--json", "--cell", name)[1])[0]
+    proof = read_answer(
+        prove(tmp_path, LOW + same, "--no-cache", "--json", "--obligation", name)[1]
+    )[0]
     assert {x["name"]: x["status"] for x in proof["conditions"]}[tried] == "proved"
 
 
 def test_an_obligation_of_a_protocol_without_a_proof_can_be_selected(tmp_path):
     (tmp_path / "bare.py").write_text(RELAY, "utf-8")
-    code, said = run_here(["prove", "bare.py", "--cell", "copy/goal"], tmp_path)
+    code, said = run_here(["prove", "bare.py", "--obligation", "copy/goal"], tmp_path)
     assert (code, "1 of 1 proof obligation proved" in said) == (14, True)

@@ -181,7 +181,7 @@ def test_the_report_of_a_stopped_proof_builds_no_formula(is_late, tmp_path, monk
     lemmas += "    @lemma\n    def nothing(self) -> bool:\n        return True\n"
     (tmp_path / "coins.py").write_text(COINS, "utf-8")
     (tmp_path / "lemmas.py").write_text(lemmas, "utf-8")
-    code, said = run_here(["prove", "lemmas.py", "--jobs=1", "--cell=nothing"], tmp_path)
+    code, said = run_here(["prove", "lemmas.py", "--jobs=1", "--obligation=nothing"], tmp_path)
     assert (code, bool(built)) == (14, not is_late), said
 
 

@@ -103,7 +103,7 @@ def test_a_fault_in_any_handler_is_found_with_cases_and_without(
     if not skips:
         monkeypatch.setattr(execute, "MOST_TIMERS_IN_A_CASE", len(TIMERS))
         monkeypatch.setattr(execute._SymbolicExecutor, "_may_skip_dead_code", False)
-    code, said = prove(tmp_path, "--json", "--cell=never_negative", **fault)
+    code, said = prove(tmp_path, "--json", "--obligation=never_negative", **fault)
     row = read_answer(said)[1]["never_negative"]
     handler = "receive(Reset)" if "less" in fault else "timeout"
     assert (code, row["answer"]) == (12, "false")

@@ -45,7 +45,7 @@ def test_a_world_takes_its_sizes_and_integers_from_the_model(tmp_path, name, edi
 def test_a_world_without_a_state_suggests_no_lemmas(tmp_path, monkeypatch):
     monkeypatch.setattr(FittedWorlds, "_model", None)
     monkeypatch.setattr(ProofSearch, "try_instances", lambda *_, **__: False)
-    _, said = prove_draft(tmp_path, "from_four.py", "--json", "--cell=sent_once")
+    _, said = prove_draft(tmp_path, "from_four.py", "--json", "--obligation=sent_once")
     advice = advice_of(said, "sent_once")
     assert (advice["obstacle"], advice["line"]) == ("no small state", "")
 
@@ -56,10 +56,10 @@ def test_a_model_that_python_contradicts_is_not_shown(tmp_path, monkeypatch):
     monkeypatch.setattr(ProofSearch, "_attempt", lambda *_: False)
     beyond = "any(k > m.stamp.number + 9 for k in range(m.stamp.number + 12))"
     lemma = define("beyond", f"all({beyond} for m in self.notes)", "follows_from=[]")
-    _, said = prove(tmp_path, lemma, "--json", "--no-cache", "--cell=beyond")
+    _, said = prove(tmp_path, lemma, "--json", "--no-cache", "--obligation=beyond")
     assert advice_of(said, "beyond")["obstacle"] == "spurious counterexample"
     monkeypatch.setattr(prover, "is_true_counterexample", lambda *_: True)
-    _, said = prove(tmp_path, lemma, "--json", "--no-cache", "--cell=beyond")
+    _, said = prove(tmp_path, lemma, "--json", "--no-cache", "--obligation=beyond")
     assert list_failures(read_answer(said)[1]["beyond"]) == {"any state": "not inductive"}
 
 
@@ -73,7 +73,9 @@ def test_a_state_that_breaks_another_lemma_is_not_shown(tmp_path, monkeypatch):
     monkeypatch.setattr(SmallWorld, "solve", forget_lemmas)
     monkeypatch.setattr(ProofSearch, "try_instances", lambda *_, **__: False)
     monkeypatch.setattr(ProofSearch, "_attempt", lambda *_: False)
-    _, said = prove(tmp_path, define("plain", "True"), "--json", "--no-cache", "--cell=copy/goal")
+    _, said = prove(
+        tmp_path, define("plain", "True"), "--json", "--no-cache", "--obligation=copy/goal"
+    )
     assert advice_of(said, "goal")["obstacle"] == "spurious counterexample"
 
 
@@ -89,7 +91,7 @@ def test_a_sum_is_exact_in_a_small_world_and_named_as_the_obstacle(tmp_path, bou
     lemmas = define("light", "all(self.load[s] <= 1 for s in Site)")
     total = f"sum(self.load[s] for s in Site) <= {bound}"
     lemmas += define("total", total, "follows_from=[light]")
-    _, said = prove(tmp_path, lemmas, "--json", "--cell=total", protocol=WEIGHTS)
+    _, said = prove(tmp_path, lemmas, "--json", "--obligation=total", protocol=WEIGHTS)
     assert list_failures(read_answer(said)[1]["total"]) == {"any state": answer}
     assert answer != "undecided" or "a sum" in advice_of(said, "total")["reason"]
 

@@ -71,7 +71,7 @@ def test_a_proof_with_hints_is_certified(tmp_path, divided, how, most):
 )
 def test_no_hint_proves_a_false_lemma(tmp_path, divided, how):
     lemmas = HIGH + define("later", HAS_LATER, how)
-    _, said = prove(tmp_path, lemmas, "--no-cache", "--json", "--cell=later")
+    _, said = prove(tmp_path, lemmas, "--no-cache", "--json", "--obligation=later")
     assert list_failures(read_answer(said)[1]["later"]) == {"copy(Note)": "not inductive"}
     assert divided
 

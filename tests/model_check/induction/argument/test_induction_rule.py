@@ -54,7 +54,7 @@ def test_a_cached_induction_does_not_serve_another_key(how, tmp_path):
             tmp_path,
             BACKED + define("good", GOOD, given),
             "--json",
-            "--cell=good",
+            "--obligation=good",
             "--resources=500000",
         )
         assert read_answer(said)[1]["good"]["answer"] == answer

@@ -164,5 +164,5 @@ def test_a_proof_by_models_alone_is_certified(tmp_path):
 def test_a_search_that_lies_proves_nothing(tmp_path, monkeypatch):
     monkeypatch.setattr(InstanceSearch, "run", lambda *_: SolverAnswer.UNSATISFIABLE)
     low = define("low", "all(m.stamp.number < 2 for m in self.notes)")
-    _, said = prove(tmp_path, low, "--no-cache", "--json", "--cell=low")
+    _, said = prove(tmp_path, low, "--no-cache", "--json", "--obligation=low")
     assert list_failures(read_answer(said)[1]["low"])["copy(Note)"] == "not inductive"

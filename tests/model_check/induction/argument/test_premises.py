@@ -58,7 +58,9 @@ PARTIAL = RELAY.replace(
 def test_what_has_no_decorator_takes_citations(tmp_path, monkeypatch, query, name):
     allow_only(monkeypatch, query, lambda names, *_: names - {"", "goal"} == {"high", "needless"})
     codes = [
-        prove(tmp_path, LEMMAS + x, "--no-cache", f"--cell={query}", "--json", protocol=PARTIAL)[1]
+        prove(
+            tmp_path, LEMMAS + x, "--no-cache", f"--obligation={query}", "--json", protocol=PARTIAL
+        )[1]
         for x in ("", f"\ncitations = Citations({name}=[high, 'needless'])\n")
     ]
     failures = [list_failures(read_answer(x)[1][name]) for x in codes]
@@ -90,14 +92,16 @@ def test_advice_can_be_pasted_and_is_not_given_twice(tmp_path, monkeypatch):
     lemmas = define("high", "all(m.stamp.number != 1 or m.is_good for m in self.notes)")
     x = "all(m.stamp.number != 2 or m.is_good for m in self.notes)"
     protocol = RELAY.replace("return all(m.is_good for m in self.notes)", "return True")
-    options = "--no-cache", "--cell=copy/x"
+    options = "--no-cache", "--obligation=copy/x"
     _, said = prove(tmp_path, lemmas + define("x", x), *options, protocol=protocol)
     assert "reason: it holds in small instances" in said
     assert said.splitlines()[-1] == '    @lemma(uses=["high"])'
     _, said = prove(tmp_path, lemmas + define("x", x, 'uses=["high"]'), *options, protocol=protocol)
     assert "uses=" not in said
     assert "divide it with `cases=`" in " ".join(said.split())
-    assert said.splitlines()[-1].endswith("relay.py::Lemmas --cell copy/x --resources 50000000")
+    assert said.splitlines()[-1].endswith(
+        "relay.py::Lemmas --obligation copy/x --resources 50000000"
+    )
 
 
 SHARED = """

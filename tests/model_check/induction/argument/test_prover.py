@@ -57,7 +57,7 @@ def test_a_deleted_or_weakened_premise_is_missed_despite_the_cache(tmp_path, sol
         (BACKED.replace(" < ", " <= "), "not inductive", 3),
         (BACKED, "holds", 3),
     ):
-        _, said = prove(tmp_path, lemmas + good, "--json", "--cell=good")
+        _, said = prove(tmp_path, lemmas + good, "--json", "--obligation=good")
         assert (read_answer(said)[1]["good"]["answer"], len(solved)) == (answer, calls)
 
 
@@ -65,7 +65,7 @@ def test_a_deleted_or_weakened_premise_is_missed_despite_the_cache(tmp_path, sol
 def test_an_edited_action_is_solved_again(tmp_path, solved):
     lemma = define("high", FROM_MINUS_ONE)
     for protocol, failures in ((RELAY, 0), (RELAY.replace("number + 1", "number - 1"), 1)):
-        _, said = prove(tmp_path, lemma, "--json", "--cell=high", protocol=protocol)
+        _, said = prove(tmp_path, lemma, "--json", "--obligation=high", protocol=protocol)
         assert len(list_failures(read_answer(said)[1]["high"])) == failures
 
 

@@ -214,11 +214,11 @@ def test_the_command_says_how_it_ends() -> None:
     assert prove(here, "--quiet")[0] == 12
     code, text = prove(f"{here}::Lock", "--quiet")
     assert (code, text.count("\n")) == (0, 1)
-    code, text = prove(f"{here}::Lock", "--cell", "give/holder_asked")
+    code, text = prove(f"{here}::Lock", "--obligation", "give/holder_asked")
     assert code == 14
     assert "1 of 1 proof obligations hold: in part" in text
     assert "inductive" not in text
-    code, text = prove(f"{here}::Lock", "--cell", "give/nothing")
+    code, text = prove(f"{here}::Lock", "--obligation", "give/nothing")
     assert code == 64
     assert "there is no proof obligation 'give/nothing'; names look like" in text
     code, text = prove(f"{here}::Lock", "--candidate", "holder_asked")

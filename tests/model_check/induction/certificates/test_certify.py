@@ -164,7 +164,7 @@ def test_a_file_of_the_user_is_not_replaced(name: str, tmp_path: Path) -> None:
     assert [f.read_text(encoding="utf-8") for f in tmp_path.iterdir()] == ["mine"]
 
 
-@pytest.mark.parametrize("options", [["--cell", "agreement"], ["--bounded"]])
+@pytest.mark.parametrize("options", [["--obligation", "agreement"], ["--bounded"]])
 def test_only_a_whole_proof_for_every_size_is_certified(options: list[str], tmp_path: Path) -> None:
     code, text = certify(tmp_path, "consensus", *options)
     assert code == ExitCode.USAGE

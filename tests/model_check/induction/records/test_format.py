@@ -46,7 +46,7 @@ def test_version_1_is_written_and_read():
     ("old", "new", "reason"),
     [
         ('"version":1', '"version":2', "its format is not version 1"),
-        ("ballotproof record", "other", "it is not a record of ballotproof"),
+        ("ballotproof record", "other", "it is not a lock file of ballotproof"),
         ('"steps":[]', '"steps":1', "it is damaged"),
         ('"g1/p0":{}', '"g1":{"opaque":"some"}', "it is damaged"),
         ("witness goal:AN0", "x" * 5_000, "it is damaged"),

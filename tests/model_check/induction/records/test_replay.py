@@ -107,7 +107,7 @@ def test_the_lock_file_of_another_program_is_neither_named_nor_replaced(folder):
 def test_only_a_whole_finished_proof_is_saved_and_no_other_file_is_replaced(folder, lock):
     code, said = prove(folder, LEMMAS, "--lock", protocol=UNSAFE)
     assert (code, "no lock file is written" in said) == (14, True)
-    code, said = prove(folder, LEMMAS, "--lock", "--cell=copy")
+    code, said = prove(folder, LEMMAS, "--lock", "--obligation=copy")
     assert (code, "--lock needs the whole proof" in said) == (64, True)
     code, said = prove(folder, "\npass", "--lock")
     assert (code, "save this one with `--write FILE.py`" in " ".join(said.split())) == (64, True)
