@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from ...spec.lang.model import Model
 from ..explore.property_checks import PropertyKind
 from ..explore.system import Remark
-from .ansi_colours import Colouriser
+from .ansi_colours import PLAIN, Colouriser
 from .instance_bounds import InstanceBounds, name_node_classes, name_subject
 from .instance_words import describe_instances, is_smaller, without_limits
 from .phrases import describe_stop_reason, join_names
@@ -148,6 +148,9 @@ def _list_lines(result: ModelResult) -> Iterator[str]:
         slow = ", ".join(evidence.not_cross_checked)
         yield f"not compared with {evidence.remarks.reference}, which is too slow for {slow}"
     yield from format_resume_command(evidence)
+    outcome = result.outcome
+    if outcome and outcome.expect is not None and outcome.as_expected is None and outcome.verdict:
+        yield from format_expectation_result(outcome, PLAIN)  # its count was not compared
 
 
 def _keep_plain(lines: Iterable[str]) -> list[str]:

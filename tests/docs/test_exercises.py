@@ -31,8 +31,8 @@ def test_repair_paxos_and_break_it_again(tmp_path_factory, tmp_path):
         return marked(tmp_path_factory, "my_paxos.py", text, "ballotproof check my_paxos.py")
 
     repaired = run_here(["example", "my_paxos"], tmp_path)[1].replace("# ", "")
-    assert "holds (the change is untested)" in mark(repaired)  # it is Paxos again
-    assert "promises_truthful is false" in mark(re.sub(r"self.vote\[a\] = .*", "", repaired))
+    assert "but the change is untested" in mark(repaired)  # it is Paxos again
+    assert "promises_truthful violated" in mark(re.sub(r"self.vote\[a\] = .*", "", repaired))
 
 
 def test_a_protocol_from_an_empty_file(tmp_path_factory):
@@ -43,11 +43,11 @@ def test_a_protocol_from_an_empty_file(tmp_path_factory):
 
     *parts, answer = fenced("8_your_own", "python")
     typed = "\n\n".join(parts)
-    assert "sold_once is false" in mark(typed)
+    assert "sold_once violated" in mark(typed)
     guard = next(line for line in answer.splitlines() if "require" in line)
     fixed = typed.replace("receive(m)\n", f"receive(m)\n    {guard}\n")
-    assert "holds for Office=3" in mark(fixed)
-    assert "key_travels is never true" in mark(fixed.replace("m.number >", "m.number - 1 =="))
+    assert "holds in every run on 3 offices" in mark(fixed)
+    assert "key_travels never reached" in mark(fixed.replace("m.number >", "m.number - 1 =="))
 
 
 def test_the_missing_lemma(tmp_path_factory, tmp_path):
@@ -58,13 +58,13 @@ def test_the_missing_lemma(tmp_path_factory, tmp_path):
         return marked(tmp_path_factory, "seat_proof.py", text, *fenced("9_proof", "sh"))
 
     def proves(lemma):
-        return ": proved for every size" in answer_for(lemma)
+        return " is proved for every size" in answer_for(lemma)
 
     answer = fenced("9_proof", "python")[-1]
     assert proves(answer)
     assert proves(re.sub(r"all\(.*", "sum(1 for o in Office if self.has_key[o]) <= 1", answer))
     said = answer_for(answer.replace("o == p", "o != p"))
-    assert (": proved for every size" in said, "a reachable state violates" in said) == (
+    assert (" is proved for every size" in said, "a reachable state violates" in said) == (
         False,
         True,
     ), said
@@ -88,6 +88,7 @@ def test_the_lesson_on_safety_names_rules_and_facts_that_exist():
 @pytest.mark.slow
 def test_the_variant_of_that_lesson_is_proved_with_its_fact(tmp_path_factory):
     text = "\n\n".join(fenced("production_6_proof", "python"))
-    said = marked(tmp_path_factory, "notices.py", text, *fenced("production_6_proof", "sh"))
+    (command,) = fenced("production_6_proof", "sh")
+    said = marked(tmp_path_factory, "notices.py", text, f"{command} --details")
     assert ": proved for every size" in said, said
     assert "1 written" in said, said

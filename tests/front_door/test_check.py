@@ -111,7 +111,7 @@ def test_what_had_no_effect_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_model_can_be_given() -> None:
     assert check(MODELS[0]).states == 599
-    assert "as expected" in str(check(MODELS[0]))
+    assert "as expected" in check(MODELS[0]).report(details=True)
     changed = check(MODELS[0], {next(iter(MODELS[0].sizes)): 1})
     assert changed.states < 599
     assert "expected" not in str(changed)

@@ -15,7 +15,7 @@ from ..docs.command import run
 def test_one_is_checked_by_name(tmp_path: Path) -> None:
     code, text = run(["check", "examples.lease", "--itf", "bug.itf.json"], tmp_path)
     assert code == 12
-    assert "one_holder is false after 4 steps" in text
+    assert "one_holder violated in 4 steps" in text
     assert run(["replay", "bug.itf.json"], tmp_path)[0] == 12
     assert run(["check", "examples.attempts::OneRound"], tmp_path)[0] == 0
 

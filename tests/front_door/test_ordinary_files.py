@@ -15,8 +15,8 @@ DATA = Path(__file__).parents[1] / "data" / "internal_errors"
 @pytest.mark.parametrize(
     ("line", "code", "said"),
     [
-        ("check other_languages.py --engine native --no-grow", 0, "समूह/दो: holds"),
-        ("check other_languages.py --effort 0.02", 0, "sampled: "),
+        ("check other_languages.py --engine native --no-grow --details", 0, "समूह/दो: holds"),
+        ("check other_languages.py --effort 0.02 --details", 0, "sampled: "),
         ("prove other_languages.py", 0, "all 2 proofs hold"),
         ("prove unused_helper.py", 0, "proved for every size"),
         ("prove nested_tally.py", 14, "request/never_two: undecided: plain Python has not"),

@@ -42,7 +42,7 @@ MAP = "Map[Worker, bool]"
         (OUTSIDE, 15, "add() is outside the class"),
         (COUNTER + "        total = 1\n", 15, "write `self.total`"),
         (COUNTER + "    def add(self) -> None:\n        self.total = 1\n", 15, "write `@action`"),
-        (COUNTER.replace(MAP, f"Volatile[{MAP}]"), 0, "holds for Worker=2; restarts=0"),
+        (COUNTER.replace(MAP, f"Volatile[{MAP}]"), 0, "on 2 workers with no restarts"),
         (COUNTER.replace(MAP, "Map[bool]"), 65, "a key type and a value type"),
         (COUNTER.replace("return ", ""), 65, "`return` before it"),
         (COUNTER.replace("(Sort)", ""), 64, "`class Worker(Sort)`"),

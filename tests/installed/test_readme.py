@@ -25,7 +25,7 @@ def test_its_change_of_raft_is_refuted(shell):
 def test_the_lock_of_the_first_check_is_refuted_repaired_and_proved(shell):
     check = "ballotproof check lease.py --size Client=2"
     shell.run("ballotproof example lease --save")
-    assert "one_holder is false after 4 steps" in shell.run(check, code=12)
+    assert "one_holder violated in 4 steps" in shell.run(check, code=12)
     shell.write("lease.py", LEASE)
     shell.write("test_lease.py", LEASE_TEST)
     shell.install("pytest")

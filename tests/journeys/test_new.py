@@ -39,7 +39,7 @@ def test_the_written_file_is_checked(base, tmp_path):
 def test_a_copy_checks_its_abstract_protocol_in_the_sizes_of_the_first_model(tmp_path):
     (tmp_path / "copied.py").write_text(inspect.getsource(multi), "utf-8")
     code, said = run_here(["check", "copied.py::ReplicatedLog"], tmp_path)
-    assert (code, "Slot=2, Command=1" in said) == (0, True), said
+    assert (code, "on 2 slots with 1 command" in said) == (0, True), said
 
 
 def copy_of(base, folder):
@@ -79,7 +79,9 @@ def test_a_copy_has_every_lemma_of_its_base(base, tmp_path):
 def test_the_written_proof_of_a_copy_follows_its_edits(tmp_path):
     """The base's proof has a record of its own, so it is extended, and not written out."""
     _, file = copy_of("raft.election", tmp_path)
-    code, said = run(["prove", f"{file.name}::Election", "--write", "saved.py"], tmp_path)
+    code, said = run(
+        ["prove", f"{file.name}::Election", "--write", "saved.py", "--details"], tmp_path
+    )
     assert (code, "has the lemmas of ElectionProof" in said) == (0, True), said
     assert run(["prove", "saved.py"], tmp_path)[0] == 0
     file.write_text(file.read_text("utf-8").replace("require(all(", "require(any("), "utf-8")

@@ -122,7 +122,7 @@ def test_the_installation_is_complete_and_the_first_example_finds_its_bug(
         check=False,
     )
     assert run.returncode == 12, run.stdout + run.stderr
-    assert "one_holder is false after 4 steps" in run.stdout
+    assert "one_holder violated in 4 steps" in run.stdout
 
     if form in {"zip archive", "source distribution"}:
         return  # the same files as from the repository

@@ -47,7 +47,7 @@ def run(*arguments: str) -> tuple[int, str]:
 def test_to_vote_twice_is_refuted_by_a_behaviour() -> None:
     code, text = run(f"{HERE}::VotesTwice", "--no-cache", "--jobs", "1")
     assert code == ExitCode.SAFETY
-    assert "false: a reachable state violates votes_given, votes_counted" in text
+    assert "a reachable state violates votes_given, votes_counted" in " ".join(text.split())
     assert "4  handle_request_vote(RequestVote(s1, s2, t1, 0, t0))" in text
 
 

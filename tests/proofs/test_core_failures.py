@@ -174,7 +174,7 @@ def answer_for_turn(old, new, monkeypatch, folder):
 def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
     answer, text = answer_for_turn(" and s.commit <= u.intact", "", monkeypatch, tmp_path)
     assert answer.code is ExitCode.SAFETY
-    assert "false: a run of the code violates crash_is_a_restart" in text
+    assert ": a run of the code violates crash_is_a_restart" in text
     assert answer_to_json(answer).run.violated == "crash_is_a_restart"
 
 

@@ -25,7 +25,7 @@ PROVED = [
     [pytest.param(x, marks=() if x.endswith("pre_vote") else pytest.mark.nightly) for x in PROVED],
 )
 def test_a_feature_is_proved(target, tmp_path):
-    code, said = run_here(["prove", target, "--all", "--jobs=1"], tmp_path)
+    code, said = run_here(["prove", target, "--all", "--jobs=1", "--details"], tmp_path)
     assert (code, "each handler obeys the rules" in said) == (0, True), said
 
 

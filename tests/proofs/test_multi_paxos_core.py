@@ -21,7 +21,7 @@ from .changed_files import edit
 
 @pytest.mark.slow
 def test_the_core_is_proved(tmp_path):
-    code, text = run_here(["prove", "impl.paxos.multi"], tmp_path)
+    code, text = run_here(["prove", "impl.paxos.multi", "--details"], tmp_path)
     assert code == 0, text
     assert "trusts: host, by_slot, members_of" in " ".join(text.split())
 

@@ -108,7 +108,7 @@ def test_a_strict_pass_has_compared_all_of_the_contract(line, code, expected, fo
 
 
 def test_the_last_line_counts_the_gaps_and_notes(folder):
-    code, said = run_here(["check", "dedented.py", "--no-grow", "--jobs", "1"], folder)
+    code, said = run_here(["check", "dedented.py", "--no-grow", "--jobs", "1", "--details"], folder)
     assert (code, said.splitlines()[-1]) == (
         15,
         "0 passed, 2 failed: not fully checked (exit code 15); 1 gap, 1 note",

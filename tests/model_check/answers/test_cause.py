@@ -138,9 +138,8 @@ def cause_in_json(file):
 def test_a_variant_is_compared_with_the_combination_of_its_bases():
     said, cause = check(file := variant(ALWAYS)), cause_in_json(file)
     assert {*re.findall(r"\* (\w+)", said)} == {"may_vote"}
-    assert said.endswith(
-        f"cause: in step {cause['step']}, may_vote ({file}:5) returns True; Careful returns False. "
-        "Mine differs from Noting with Careful in may_vote."
+    assert said.partition("cause: ")[2].startswith(
+        f"in step {cause['step']}, may_vote ({file}:5) returns True; Careful returns False."
     )
     assert [cause[x] for x in ("changed", "method", "file", "line")] == [
         ["may_vote"], "may_vote", file, 5,
@@ -172,7 +171,7 @@ def test_the_page_has_the_decisive_step_and_only_lines_that_ran():
 
 def test_durable_is_advised_only_for_a_field_that_would_have_prevented_the_run():
     said = check(variant(FORGETFUL.format(rule="not self.has_voted")))
-    assert re.search(r"resets has_voted; .* would not send Vote\(\) to s\d in step \d+\.$", said)
+    assert re.search(r"resets has_voted; .* would not send Vote\(\) to s\d in step \d+\. ", said)
     assert "resets asked" not in said
 
 

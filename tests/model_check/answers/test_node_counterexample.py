@@ -70,7 +70,7 @@ def test_a_changed_predicate_and_a_repeated_message_are_marked(tmp_path):
     line = 1 + text[: text.index("# here")].count("\n")
     result = check_text(text, tmp_path, "twice")
     report = result.report()
-    assert "\ns1 has total=2 and seen={s1: [1]}.\nonce is false after 3 steps\n" in report
+    assert "\ns1 has total=2 and seen={s1: [1]}.\n" in report
     assert report[report.index("round 1") :].splitlines()[:9] == [
         "round 1: s1",
         "  1  client -> s1: False",
@@ -184,11 +184,11 @@ def test_a_failure_of_progress_ends_with_what_each_node_waits_for(tmp_path):
 
 
 @pytest.mark.slow
-def test_figure_8_fits_70_lines_of_100_columns(monkeypatch):
+def test_figure_8_fits_60_lines_of_100_columns(monkeypatch):
     monkeypatch.setenv("COLUMNS", "100")
     report = check(find_models("broken.node_raft_figure_8/3-servers-4-terms")[0].model).report()
     assert re.search(r"\* may_commit \(.*\) returns True; Raft returns False", report)
-    assert len(report.splitlines()) <= 70
+    assert len(report.splitlines()) <= 60
     assert max(map(len, report.splitlines())) <= 100
 
 

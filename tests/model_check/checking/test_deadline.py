@@ -94,7 +94,7 @@ def time_out(*_, **__):
 def test_the_time_limit_ends_a_stage_before_the_search(target, stage, monkeypatch):
     monkeypatch.setattr(base, "GRACE_S", 0)
     monkeypatch.setattr(f"{PACKAGE}.{stage}", never_end)
-    result = run(f"check {target} --time 0.1")
+    result = run(f"check {target} --time 0.1 --details")
     assert result.exit_code == 20, result.output
     assert result.stdout.startswith("unknown: stopped at the time limit")
 
@@ -177,7 +177,7 @@ def test_ctrl_c_before_a_proof_is_validated_reports_it_as_open(monkeypatch):
     )
     result = run("prove voting raft.election")
     assert result.exit_code == 130
-    assert "open: interrupted" in result.stdout.splitlines()[0]
+    assert "is not proved, and no bug was found: interrupted" in result.stdout.splitlines()[0]
     assert "raft.election" not in result.stdout
     answer = json.loads(run("prove voting --json").stdout)
     assert [(x["proved"], x["exit_code"]) for x in answer["proofs"]] == [(False, 130)]

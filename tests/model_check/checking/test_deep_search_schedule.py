@@ -95,5 +95,5 @@ def test_a_limit_keeps_the_counterexample(limit, monkeypatch):
 
     monkeypatch.setattr(Unrolling, "unroll_step", stop_at_the_fourth_step)
     _, output = bound(BUG, "--steps", "20", "--time", "1h")
-    assert "agreement is false after 12 steps" in output
+    assert "Bug found in OwnValue: agreement violated in 12 steps" in output
     assert "a shorter counterexample may exist, but none within 3 steps" in output

@@ -220,7 +220,7 @@ served is false of this behaviour
 
 
 def test_the_expected_violation_is_shown_and_is_success() -> None:
-    result = run("check", f"{LOCK}/weak")
+    result = run("check", f"{LOCK}/weak", "--details")
     assert result.exit_code == 0
     assert WEAK_OUTPUT in result.output
     assert "served violated in 1 step and a cycle of 3" in result.output

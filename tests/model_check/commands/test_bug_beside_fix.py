@@ -49,7 +49,7 @@ def file(tmp_path):
 
 @pytest.mark.parametrize("command", ["check", "simulate", "bound"])
 def test_a_command_takes_the_base_too(file, command):
-    assert "Lock/as-given" in (both := run(command, file, "--size", "Node=2")).output
+    assert "Lock/as-given" in (both := run(command, file, "--size", "Node=2", "--details")).output
     assert both.exit_code == 12
     assert run(command, f"{file}::Fixed", "--size", "Node=2").exit_code != 12
 

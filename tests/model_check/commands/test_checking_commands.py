@@ -27,7 +27,7 @@ def test_one_instance_is_searched_once(monkeypatch, tmp_path):
     )
     monkeypatch.setattr(run_models, "check", Mock(wraps=run_models.check))
     given = file, "--size", "Ballot=1", "--quorum", "Quorum=at_least:3"
-    assert check(*given).output.count("the same instance as a-with") == 1
+    assert check(*given, "--details").output.count("the same instance as a-with") == 1
     assert run_models.check.call_count == 2
     assert [m["exit_code"] for m in json.loads(check(*given, "--json").stdout)["models"]] == [
         0,

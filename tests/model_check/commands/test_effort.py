@@ -73,7 +73,7 @@ def test_an_option_that_chooses_the_instances_is_obeyed(option):
         0,
         True,
     )
-    assert "`--effort 10` tries" not in checked.output
+    assert "Tests that passed" not in checked.output
 
 
 def test_it_grows_far_beyond_the_written_model(tmp_path):
@@ -90,7 +90,7 @@ def test_the_growth_ends_before_quorums_are_too_many_to_list():
 def test_a_pass_says_what_was_searched(tmp_path):
     (tmp_path / "roomy.py").write_text(SEATS.replace("<= 3", "<= len(Guest)"))
     checked = run("check roomy.py --effort 2")
-    assert (checked.exit_code, "6 larger instances found no" in checked.output) == (0, True)
+    assert (checked.exit_code, "search of 6 larger instances" in checked.output) == (0, True)
 
 
 def test_an_error_in_an_assumption_is_reported_and_not_skipped(tmp_path):

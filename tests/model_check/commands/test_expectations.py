@@ -41,8 +41,8 @@ MODELS = [Model(name="one", protocol=Counter, sizes={{Node: 1}}, {model})]
         ("check", 'expect=Violated("small", cycle=2)', 1, "has no cycle"),
         ("check --search dfs", 'expect=Violated("small", cycle=0)', 1, "has no cycle"),
         ("bound --depth 1", 'expect=AssumptionFails("few")', 1, "assumption few false"),
-        ("check", "properties=[]", 15, "Node=1; no properties"),
-        ("check", "properties=[], deadlock=True", 15, "Node=1; only deadlock"),
+        ("check --details", "properties=[]", 15, "Node=1; no properties"),
+        ("check --details", "properties=[], deadlock=True", 15, "Node=1; only deadlock"),
         ("bound", "properties=[], deadlock=True", 14, "steps; no properties"),
     ],
 )

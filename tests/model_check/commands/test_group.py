@@ -162,10 +162,10 @@ def test_a_violation_with_its_counterexample(tmp_path: Path) -> None:
     result = run("check", file)
     assert result.exit_code == 12
     text = result.stdout
-    assert "  2  step(n1)\n     count: 1 -> 2\n\nsmall is false after 2 steps\n" in text
+    assert "  2  step(n1)\n     count: 1 -> 2\n" in text
     assert "  `self.count < 2` is false\n" in text
     assert "counter.py:19:9\n" in text
-    assert "small violated in 2 steps for Node=2\n" in text
+    assert text.startswith("Bug found in Counter: small violated in 2 steps, on 2 nodes.\n")
 
 
 @pytest.mark.parametrize(
@@ -255,7 +255,7 @@ def test_a_counterexample_of_an_expected_violation_is_shown_when_asked_for_alone
     assert "●" in result.stdout
     result = run("check", "paxos_ballot_reuse")
     assert result.exit_code == 0
-    assert "agreement is false after 9 steps" in result.stdout
+    assert "agreement violated in 9 steps" in result.stdout
     assert "●" in result.stdout
     assert "●" not in run("check", "paxos_ballot_reuse", "--no-diagram").stdout
 
@@ -269,7 +269,7 @@ def test_dead_actions_follow_the_verdict(tmp_path: Path) -> None:
         "    was evaluated 4 times and never held\n"
     )
     assert warning in text
-    assert text.startswith("no property is stated for")
+    assert text.startswith("Nothing was checked in Counter: no property is stated.")
 
 
 def test_vacuous_invariants_stand_above_the_verdict(tmp_path: Path) -> None:
@@ -284,11 +284,11 @@ def test_what_was_not_reached_yet_is_no_violation(tmp_path: Path) -> None:
     result = run("check", file, "--max-states", "2")
     assert result.exit_code == 20
     assert "note: three was not reached so far\n" in result.stdout
-    assert "unknown: stopped at the state limit for Node=2\n" in result.stdout
+    assert result.stdout.startswith("No verdict on Counter: stopped at the state limit.")
 
 
 def test_a_constraint_is_named_and_what_it_hides_is_counted(tmp_path: Path) -> None:
-    text = run("check", spec(tmp_path, more=CONSTRAINT + "self.count < 2")).stdout
+    text = run("check", spec(tmp_path, more=CONSTRAINT + "self.count < 2"), "--details").stdout
     assert "no property is stated for Node=2; within few\n" in text
     assert "2 states, depth 2, 4 transitions, 1 checked beyond the constraint, " in text
     idle = run("check", spec(tmp_path, more=CONSTRAINT + "self.count < 9")).stdout
@@ -585,7 +585,7 @@ def program(*arguments: str, **environment: str) -> subprocess.CompletedProcess[
 def test_the_program_exits_with_the_code() -> None:
     held = program("check", "consensus")
     assert (held.returncode, held.stderr) == (0, "")
-    assert "holds for Value=3" in held.stdout
+    assert "hold in every run on 3 values" in held.stdout
     assert "\x1b" not in held.stdout
     assert program("check", "single_decree", "--quorum", "Quorum=at_least:1").returncode == 10
     assert program("check", "--nothing").returncode == 64
@@ -637,8 +637,8 @@ def test_control_c_ends_with_the_figures_so_far(tmp_path: Path) -> None:
         stdout, _ = process.communicate(timeout=60)
     os.close(far)
     assert process.returncode == 130
-    assert "unknown: interrupted for Node=2" in stdout
-    assert " states, depth " in stdout
+    assert stdout.startswith("No verdict on Counter: interrupted.")
+    assert re.search(r"on\s2\snodes\s\([\d,]+\sstates\)", stdout)
 
 
 def test_help_comes_at_once_and_imports_nothing_heavy() -> None:

@@ -83,8 +83,9 @@ def test_proofs_of_one_name_are_told_apart_by_their_class(tmp_path: Path) -> Non
     proofs = json.loads(result.stdout)["proofs"]
     assert [p["exit_code"] for p in proofs] == [ExitCode.INCONCLUSIVE, ExitCode.HOLDS]
     code, text = run(file)
-    assert f"{file}::Down/any of Down: open" in text
-    assert f"{file}::Counter/any of Counter: proved" in text
+    text = " ".join(text.split())
+    assert f"{file}::Down/any of Down is not proved" in text
+    assert f"{file}::Counter/any of Counter is proved" in text
     for one in (f"{file}::Counter", f"{file}::Counter/any"):
         code, text = run(one)
         assert code == ExitCode.HOLDS

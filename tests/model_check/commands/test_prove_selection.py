@@ -65,7 +65,7 @@ def test_a_class_in_a_folder_that_gets_no_proof_is_a_gap(tmp_path):
 
 def test_a_known_bug_is_left_out_beside_a_correct_class(tmp_path):
     code, said = prove(tmp_path, {"lock": LOCK + KNOWN}, "lock.py")
-    assert (code, "of Lock: proved" in said, f"waived: {LEFT_OUT}" in said) == (0, True, True), said
+    assert (code, "Lock is proved" in said, f"waived: {LEFT_OUT}" in said) == (0, True, True), said
     (remark,) = json.loads(prove(tmp_path, {}, "lock.py", "--json")[1])["warnings"]
     assert (remark["kind"], remark["message"]) == ("waived", LEFT_OUT)
 

@@ -60,9 +60,9 @@ MODELS += [model(Good, "good", slow=True), model(Bad, "low", expect=Violated("lo
 @pytest.mark.parametrize(
     ("lists", "command", "code", "said"),
     [
-        (BOTH, "check specs/a.py::Bad specs/a.py::Good", 12, "specs/a.py::Bad/m: low violated"),
+        (BOTH, "check specs/a.py::Bad specs/a.py::Good", 12, "Bug found in Bad: low violated"),
         (BOTH, "bound specs/a.py::Bad specs/a.py::Good", 12, "1 passed, 1 failed"),
-        (BOTH, "check specs/a.py::Good specs/a.py::Good", 0, "specs/a.py: m (Good)"),
+        (BOTH, "check specs/a.py::Good specs/a.py::Good --details", 0, "specs/a.py: m (Good)"),
         (BOTH, "check specs", 12, "no model checks Good"),
         (BOTH, "check specs/a.py::Good --size Node=3 --size Node=1", 0, "Node=3 is replaced"),
         (BOTH, "simulate specs/a.py --sample --itf trace.json", 64, "--itf is for one model"),
@@ -80,7 +80,7 @@ MODELS += [model(Good, "good", slow=True), model(Bad, "low", expect=Violated("lo
         (NEVER, "bound specs/a.py::Never", 0, "not checked: high"),
         (ORBITS.format("orbits=77"), "check specs/a.py", 0, "cannot tell whether"),
         (ORBITS.format("orbits=77, depth=9"), "check specs/a.py", 1, "depth should be 9"),
-        (ORBITS.format("orbits=2, states=2"), "check specs/a.py", 0, "  as expected"),
+        (ORBITS.format("orbits=2, states=2"), "check specs/a.py --details", 0, "  as expected"),
     ],
 )
 def test_the_answer(

@@ -27,11 +27,11 @@ def test_imported_proofs_do_not_stand_for_a_variant(tmp_path, suffix, flags, cod
 
 
 def test_a_file_without_protocols_keeps_imported_proofs(tmp_path):
-    assert "/p of Good: proved" in run("prove", write_importer(tmp_path, "")).output
+    assert "/p of Good: proved" in run("prove", write_importer(tmp_path, ""), "--details").output
 
 
 def test_extended_proofs_are_kept(tmp_path):
-    said = run("prove", write_importer(tmp_path, BAD + SECOND_PROOF)).output
+    said = run("prove", write_importer(tmp_path, BAD + SECOND_PROOF), "--details").output
     assert "/q of Good: proved" in said
     assert "no proof covers Bad" in said
 
@@ -43,5 +43,5 @@ def test_a_protocol_without_a_proof_is_named(tmp_path, suffix, warns):
 
 
 def test_the_table_says_why_a_proof_fails(tmp_path):
-    result = run("prove", write(tmp_path, PROVED + STRAY_INVARIANT + SECOND_PROOF))
+    result = run("prove", write(tmp_path, PROVED + STRAY_INVARIANT + SECOND_PROOF), "--details")
     assert (result.exit_code, result.output.count("a gap remains")) == (15, 2)

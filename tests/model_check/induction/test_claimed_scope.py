@@ -85,7 +85,9 @@ def prove(folder: Path, **parts: str) -> tuple[int, str]:
     empty = dict.fromkeys(("statement", "local", "more"), "")
     file = folder / f"{folder.name}.py"
     file.write_text(TEXT.format(**{**empty, "extension": "pass", **parts}))
-    result = CliRunner().invoke(main, ["prove", str(file), "--jobs", "1", "--no-cache"])
+    result = CliRunner().invoke(
+        main, ["prove", str(file), "--jobs", "1", "--no-cache", "--details"]
+    )
     return result.exit_code, result.output
 
 

@@ -160,7 +160,7 @@ NOT_THERE = HEAD.format(
 def proved(text: str, tmp_path: Path) -> str:
     file = tmp_path / "own.py"
     file.write_text(text, encoding="utf-8")
-    return CliRunner().invoke(main, ["prove", str(file)]).output
+    return CliRunner().invoke(main, ["prove", str(file), "--details"]).output
 
 
 @pytest.mark.parametrize("network", ["None", "SetNetwork()"])

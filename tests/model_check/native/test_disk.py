@@ -263,7 +263,9 @@ def test_the_limit_of_memory_is_kept(tmp_path: Path) -> None:
     run(*nine, "--memory", "4GiB", "--steps", "1")  # the compiler needs memory too: not measured
     _, _, at_start = run(*nine, "--memory", "4GiB", "--steps", "1")
     limit = at_start + (40 << 20)
-    code, output, most = run(*nine, "--memory", f"{limit >> 20}MiB", "--disk", str(tmp_path))
+    code, output, most = run(
+        *nine, "--memory", f"{limit >> 20}MiB", "--disk", str(tmp_path), "--details"
+    )
     assert code == 0, output
     assert counts(output) == (10_340_352, 29, 123_558_401)
     assert "MiB on disk" in output
@@ -278,7 +280,7 @@ def test_files_that_may_not_grow(tmp_path: Path) -> None:
     code, output, _ = run(*SEVEN, "--engine", "native", *kept, "--max-states", "5000")
     assert code == 20, output
     assert "states" in output
-    more = ("resume", str(tmp_path), "--max-states")
+    more = ("resume", str(tmp_path), "--details", "--max-states")
     code, output, _ = run(*more, "250000", file_bytes=600_000)
     assert code == 20, output
     assert f"the disk cannot be written ({tmp_path}: File too large)" in output

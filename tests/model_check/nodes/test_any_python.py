@@ -156,7 +156,10 @@ def test_the_order_of_a_set_is_seen_wherever_it_is_passed(run, text, code, said)
 )
 def test_a_verdict_says_how_the_clocks_begin(run, clock, said):
     result = run(plain(f"self.x = {clock}()", NOW, before=IMPORTS), "--no-grow", nodes=2)
-    assert (result.exit_code, said in result.stdout.partition("\n")[0]) == (15, True)
+    assert (result.exit_code, said in " ".join(result.stdout.partition("\n  ")[0].split())) == (
+        15,
+        True,
+    )
     assert "the handlers read the clock, but it never advances" in result.stdout
 
 

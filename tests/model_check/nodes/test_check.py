@@ -83,7 +83,7 @@ def always_reduced(monkeypatch):
 
 
 def test_three_nodes_of_a_vote_are_searched_to_the_end(run):
-    result = run(VOTE, "--threads", "1")
+    result = run(VOTE, "--threads", "1", "--details")
     assert result.exit_code == 0
     assert result.output.startswith("holds for Id=3\n")
     assert "reduced search" in result.output
@@ -94,12 +94,16 @@ def test_three_nodes_of_a_vote_are_searched_to_the_end(run):
 def test_a_counterexample_of_the_reduced_search_is_shortened_and_reads_as_messages(run, fields):
     result = run(FORGETFUL.replace("    backers:", fields, 1), "--html", "run.html")
     assert result.exit_code == 12
-    assert int(re.match(r"agreement violated in (\d+) steps", result.output)[1]) <= 15
+    assert (
+        int(re.match(r"Bug found in Whole: agreement violated in (\d+) steps", result.output)[1])
+        <= 15
+    )
     assert re.search(r"\d  s\d -> s\d: Ask\(colour=(True|False)\)\n", result.output)
     assert "round 1: " in result.output
-    assert "may not be the shortest" in result.output
     with open("run.html", encoding="utf-8") as page:
-        assert "def on_message(self, sender" in page.read()
+        text = page.read()
+    assert "may not be the shortest" in text
+    assert "def on_message(self, sender" in text
 
 
 @pytest.mark.usefixtures("always_reduced")
@@ -114,13 +118,14 @@ def test_json_and_itf_have_the_counterexample(run, fields):
 @pytest.mark.usefixtures("always_reduced")
 @pytest.mark.parametrize("options", [["--full"], ["--engine", "interpret"], ["--steps", "98"]])
 def test_exact_counts_stay_available(run, options):
-    assert "  16 states, depth 6" in run(VOTE, *options, nodes=1).output
+    assert "  16 states, depth 6" in run(VOTE, *options, "--details", nodes=1).output
 
 
 def test_a_small_search_is_not_reduced(run):
-    assert "  16 states, depth 6" in run(VOTE, nodes=1).output
+    assert "  16 states, depth 6" in run(VOTE, "--details", nodes=1).output
     assert (
-        "  16 states, depth 6" in run(VOTE.replace("    backers:", UNTRANSLATED, 1), nodes=1).output
+        "  16 states, depth 6"
+        in run(VOTE.replace("    backers:", UNTRANSLATED, 1), "--details", nodes=1).output
     )
 
 
@@ -141,7 +146,7 @@ def test_a_small_search_is_not_reduced(run):
     ],
 )
 def test_the_search_falls_back_and_says_why(run, member, reason):
-    output = run(VOTE + "\n" + indent(member, "    "), nodes=1).output
+    output = run(VOTE + "\n" + indent(member, "    "), "--details", nodes=1).output
     assert re.search(f"the search is not reduced: .*{reason}", output)
 
 
@@ -160,7 +165,7 @@ def test_the_search_falls_back_and_says_why(run, member, reason):
 )
 def test_a_property_may_look_for_messages_of_a_class(run, claim, code):
     text = f"{VOTE.rpartition('return')[0]}return {claim}"
-    reduced, full = run(text, nodes=2), run(text, "--full", nodes=2)
+    reduced, full = run(text, "--details", nodes=2), run(text, "--full", nodes=2)
     assert reduced.exit_code == full.exit_code == code
     assert ("may not be the shortest" if reduced.exit_code else "reduced search:") in reduced.output
 
@@ -337,7 +342,7 @@ def test_a_step_out_of_the_constraint_comes_last_even_if_nothing_was_sent(run):
         def total(self) -> bool:
             return sum(n.count for n in self.nodes.values()) <= 2
     """
-    assert run(text, nodes=2).output.startswith("total violated in 3 steps")
+    assert run(text, nodes=2).output.startswith("Bug found in Whole: total violated in 3 steps")
 
 
 def test_bound_still_needs_the_translation(run):
@@ -425,7 +430,7 @@ def test_a_handler_may_return_a_call(run):
     send = "self.send(sender, Yes(self.choice))\n        "
     text = VOTE.replace(f"{send}else:", f"return {send}if isinstance(message, Ask | Yes):")
     assert text != VOTE
-    plain, returning = (run(x, nodes=2).output for x in (VOTE, text))
+    plain, returning = (run(x, "--details", nodes=2).output for x in (VOTE, text))
     assert "plain Python" not in returning
     counts = [re.search(r"[\d,]+ states, depth \d+", x)[0] for x in (plain, returning)]
     assert counts[0] == counts[1]

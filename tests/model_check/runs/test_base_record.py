@@ -53,7 +53,9 @@ def test_a_variant_of_raft_is_proved_without_a_search_and_can_be_saved(tmp_path,
     monkeypatch.setattr(starting_proof, "find_machine", lambda _: None)  # as if its rules failed
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
     (tmp_path / "polite.py").write_text(POLITE, "utf-8")
-    code, said = run_here(["prove", "polite.py", "--jobs=1", "--write=saved.py"], tmp_path)
+    code, said = run_here(
+        ["prove", "polite.py", "--jobs=1", "--write=saved.py", "--details"], tmp_path
+    )
     assert (code, "no further lemma is needed" in said) == (0, True), said
     code, said = run_here(["prove", "saved.py", "--jobs=1"], tmp_path)
     assert code == 0, said
@@ -190,7 +192,9 @@ def test_a_mixin_whose_lemmas_cannot_be_added_is_left_to_inference(tmp_path, edi
     }
     for name, text in files.items():
         (tmp_path / f"{name}.py").write_text(text, "utf-8")
-    code, said = run_here(["prove", "mixin_both.py", "--jobs=1", "--write=saved.py"], tmp_path)
+    code, said = run_here(
+        ["prove", "mixin_both.py", "--jobs=1", "--write=saved.py", "--details"], tmp_path
+    )
     assert code == 0, said
     assert "(LeftProof, BothCluster):" in (tmp_path / "saved.py").read_text("utf-8")
     code, said = run_here(["prove", "saved.py", "--jobs=1"], tmp_path)

@@ -81,7 +81,7 @@ def _in_a_new_folder_with_little_effort(tmp_path, monkeypatch):
 
 
 def test_a_model_without_an_end_passes_and_is_not_said_to_hold():
-    result = run("check", file := counters(), "--strict")
+    result = run("check", file := counters(), "--strict", "--details")
     assert result.exit_code == 0, result.output
     assert result.stdout.startswith("no violation found in a partial search for Node=4")
     assert "sampled: 2 random walks" in result.stdout
@@ -170,10 +170,12 @@ def shards(monkeypatch):
 def test_a_written_model_that_fails_at_once_ends_the_sampling(shards, monkeypatch):
     searches, search = [], models.check
     monkeypatch.setattr(models, "check", lambda x, **k: searches.append(x) or search(x, **k))
-    result = run("check", write(RAFT.format(rule="True", nodes=3, terms=2, expect="None")))
+    result = run(
+        "check", write(RAFT.format(rule="True", nodes=3, terms=2, expect="None")), "--details"
+    )
     assert (result.exit_code, len(shards), len(searches)) == (12, 2, 1)
     assert "\nfound: state_machine_safety violated in 16 steps in `m`" in result.stderr
-    assert "round 2: " in result.stdout
+    assert "  16  " in result.stdout
 
 
 def test_a_short_turn_gives_the_result_of_an_ordinary_search(shards):

@@ -68,7 +68,8 @@ class Counting(Raft):
 
 def check(tmp_path, name, text, *flags):
     (file := tmp_path / f"chosen_{name}.py").write_text(text, "utf-8")
-    result = CliRunner().invoke(main, ["check", str(file), "--effort", "0.02", *flags])
+    shown = [] if "--quiet" in flags else ["--details"]
+    result = CliRunner().invoke(main, ["check", str(file), "--effort", "0.02", *shown, *flags])
     return result.exit_code, " ".join(result.output.split())
 
 

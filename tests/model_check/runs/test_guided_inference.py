@@ -201,7 +201,7 @@ MODELS.sort(key=lambda x: x.network is None)
 def test_a_variant_with_another_sort_of_quorums_keeps_the_proof(tmp_path):
     (tmp_path / "other_quorums.py").write_text(OTHER_QUORUMS)
     file = tmp_path / "other_quorums_proof.py"
-    run = prove(tmp_path / "other_quorums.py", "--write", file)
+    run = prove(tmp_path / "other_quorums.py", "--write", file, "--details")
     assert run.exit_code == 0, run.output
     assert "adapted to the variant" in run.output
     assert "in Replication" in file.read_text()
@@ -241,7 +241,7 @@ def test_an_open_variant_names_the_broken_lemma_and_prints_its_override(tmp_path
 # --------------------------------------------------------------------------------------- reports
 def test_an_open_obligation_is_shown_once_while_the_search_goes_on(monkeypatch):
     monkeypatch.setattr(inference, "SHOW_AFTER", 0)
-    run = prove(CASES / "epochs.py", "--no-cache")
+    run = prove(CASES / "epochs.py", "--no-cache", "--details")
     assert run.exit_code == 0
     assert run.stderr.count("not proved so far; the search goes on") == 1
     assert "a counterexample to induction for one_per_epoch" in run.stderr

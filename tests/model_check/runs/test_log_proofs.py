@@ -289,7 +289,7 @@ def test_a_large_protocol_without_a_log_is_told_so_before_general_inference(monk
         raise KeyboardInterrupt
 
     monkeypatch.setattr(inference.Inference, "infer_and_prove_lemmas", interrupt)
-    run = command("prove", copy("epaxos", tmp_path), "--no-cache")
+    run = command("prove", copy("epaxos", tmp_path), "--no-cache", "--details")
     assert run.exit_code == 130
     for said in (run.stderr, run.stdout):
         assert "The protocol is read, but it needs another argument" in " ".join(said.split())
@@ -353,7 +353,7 @@ def test_a_proof_is_inferred_saved_and_certified(name, tmp_path):
     run = command("prove", copy(name, tmp_path), "--jobs=1", "--write", saved)
     assert run.exit_code == 0, run.output
     assert "read as a replicated log" not in run.stdout
-    assert "It is proved that " in run.stdout
+    assert " is proved for every size: " in run.stdout
     assert "next:" not in run.stdout
     if name == "viewstamped":
         said = re.sub(r"\S*viewstamped_\d+\.py", "viewstamped.py", run.stdout)

@@ -147,9 +147,11 @@ def test_the_stage_assumes_nothing_unless_it_may_and_must(case, tmp_path, monkey
 @pytest.mark.slow
 def test_a_median_is_proved_and_its_saved_proof_too(tmp_path):
     file = write(tmp_path, commit_by(RULES["median"]))
-    code, said = run_here(["prove", file.name, "--jobs=1", "--write", "saved.py"], tmp_path)
+    code, said = run_here(
+        ["prove", file.name, "--jobs=1", "--details", "--write", "saved.py"], tmp_path
+    )
     assert code == 0, said
     assert "proved for every size if Quorum means a majority" in " ".join(said.split())
     assert "each handler obeys the rules" in said  # so the file has no class of lemmas
-    code, said = run_here(["prove", "saved.py", "--jobs=1"], tmp_path)
+    code, said = run_here(["prove", "saved.py", "--jobs=1", "--details"], tmp_path)
     assert (code, "if Quorum means a majority" in " ".join(said.split())) == (0, True), said

@@ -90,7 +90,9 @@ def test_a_complete_search_leads_to_the_late_snapshot():
 def test_a_pass_answers_early_and_mentions_its_near_miss(tmp_path, monkeypatch):
     monkeypatch.setattr(plans, "FIRST_ANSWER", 0.2)
     (file := tmp_path / "one_term.py").write_text(HEADER + inspect.getsource(Hasty), "utf-8")
-    result = CliRunner().invoke(main, ["check", str(file), "--jobs", "1", "--effort", "0.05"])
+    result = CliRunner().invoke(
+        main, ["check", str(file), "--jobs", "1", "--effort", "0.05", "--details"]
+    )
     first, *rest = result.output.splitlines()
     assert result.exit_code == 0, result.output
     assert re.fullmatch(r"so far: no bug was found in [\d,]+ sampled runs .*goes on", first)

@@ -158,7 +158,7 @@ def test_an_option_keeps_to_one_instance(run, option):
 
 
 def test_a_pass_says_what_it_covers(run):
-    code, out = run("check FILE --effort 0.12", SAFE)
+    code, out = run("check FILE --effort 0.12 --details", SAFE)
     assert code == 0
     assert "searched completely: Id=4\n" in out
     assert re.search(r"sampled: [\d,]+ runs of up to \d+ steps on 3 to 7 nodes \(seed 0\)", out)
@@ -199,7 +199,7 @@ def test_an_error_and_a_step_invariant_are_found(run):
         "len(self.nodes[n].votes) <= len(after.nodes[n].votes) + 3 for n in Id)"
     )
     code, out = run("check FILE", SAFE, ("# cluster", step))
-    assert (code, "slow is false of step 10" in out) == (12, True)
+    assert (code, "slow violated in 10 steps" in out) == (12, True)
 
 
 def test_ci_grows_too(run):
@@ -223,9 +223,9 @@ def test_a_written_proof_that_fails_ends_with_a_run(run, monkeypatch):
 def test_a_pass_says_if_nothing_was_sampled(run):
     small = "Id: 3", "Id: 2"
     field = "ghost: bool\n    def init(self, x: bool) -> None: super().init(); self.ghost = x"
-    code, out = run("check FILE", SAFE, small, ("# cluster", field))
+    code, out = run("check FILE --details", SAFE, small, ("# cluster", field))
     assert (code, "not run: sampling, since init() has parameters" in out) == (0, True)
-    code, out = run("check FILE --network bag:2", SAFE, small)
+    code, out = run("check FILE --details --network bag:2", SAFE, small)
     assert (code, "progress, since --network" in out) == (0, True)
 
 
@@ -240,7 +240,7 @@ def test_a_search_that_never_ends_does_not_hide_a_bug(run, monkeypatch, command)
     monkeypatch.setattr(models, "AFTER_FAILURE_S", 0)
     code, out = run(command, *ENDLESS)
     assert code == 12, out
-    assert "Id=4" in out
+    assert "on 4 nodes" in out
 
 
 def test_a_run_is_not_said_to_be_within_a_constraint_that_it_exceeds(run):
@@ -267,7 +267,9 @@ def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monke
         ("# cluster", f"max_votes = Const[int]()\n    @constraint{few}"),
         ("sizes={Id: 3}", 'sizes={Id: 3}, constants={"max_votes": 4}'),
     ]
-    results = [run(f"check FILE --effort 0.5 --threads {x}", *edits, *bounded) for x in (1, 2)]
+    results = [
+        run(f"check FILE --effort 0.5 --threads {x} --details", *edits, *bounded) for x in (1, 2)
+    ]
     lines = [re.findall(r"searched completely.*|outside the written.*", out) for _, out in results]
     assert [code for code, _ in results] == [0 if edits else 12] * 2
     assert lines[0] == lines[1] != []

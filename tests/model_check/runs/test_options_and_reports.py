@@ -30,7 +30,7 @@ def test_prove_selects_a_property(write, end):
     write(with_invariant("not self.noise").partition(end)[0])
     codes = [run(f"prove elect.py -j1 --property {x}").exit_code for x in ("one", "two", "three")]
     assert codes == [0, 12, 64]
-    assert "not proved: two (invariant)" in run("prove elect.py -j1 --property one").stdout
+    assert "The proof does not cover two." in run("prove elect.py -j1 --property one").stdout
 
 
 @written_or_inferred
@@ -49,7 +49,9 @@ def test_prove_takes_restarts_and_sizes(write, end):
 def test_a_failed_proof_shows_only_the_fields_that_matter(write):
     write(with_fields(NOT_INDUCTIVE, other=("bool", "False")))
     lines = run("prove elect.py -j1").stdout.splitlines()
-    assert lines[0].startswith("elect.py/p of P: open: 1 proof obligation not proved")
+    assert lines[0].startswith(
+        "P is not proved, and no bug was found: 1 proof obligation not proved"
+    )
     assert [x.split()[0] for x in lines if " = " in x] == ["role", "noise"]
     assert "  win is at elect.py:20:9" in lines
     assert lines[-1] == "  next: `ballotproof prove elect.py::P --auto` looks for lemmas"
@@ -61,7 +63,7 @@ def test_a_guard_that_bounds_a_counter_is_a_warning(write, guard, code):
     text = with_method("@action\ndef tick(self) -> None:", f"require({guard})", "self.t += 1")
     write(with_fields(text, t=("int", 0)))
     result = run("prove elect.py -j1 --strict")
-    assert (result.exit_code, "`self.t < 3` bounds t" in result.stderr) == (code, bool(code))
+    assert (result.exit_code, "`self.t < 3` bounds t" in result.stdout) == (code, bool(code))
 
 
 @pytest.mark.parametrize(

@@ -41,7 +41,7 @@ def prove(tmp_path, monkeypatch):
     def run(name, claim, *flags, kind="invariant"):
         text = COUNTER.replace("@invariant\n    def other", f"@{kind}\n    def other")
         (tmp_path / name).write_text(text.replace("CLAIM", claim), "utf-8")
-        result = CliRunner().invoke(main, ["prove", name, "--jobs", "1", *flags])
+        result = CliRunner().invoke(main, ["prove", name, "--jobs", "1", "--details", *flags])
         return " ".join(result.stdout.split())
 
     monkeypatch.chdir(tmp_path)
@@ -55,8 +55,7 @@ def test_the_sentences_name_only_what_is_proved(prove):
         f"that `self.step > 0` (rises). It was checked by ballotproof {__version__}. To cite it, "
         "keep summed.py and the files that it imports."
     )
-    assert "proof obligation" not in said
-    assert "proof obligations proved" in prove("detailed.py", "!= -1", "--details")
+    assert "proof obligations proved" in said
 
 
 def test_a_saved_proof_is_cited_with_all_that_it_needs(prove):

@@ -69,7 +69,7 @@ def stages_in_json(*words):
         ("endless_apply", 15, "BP521"),
         ("half_own_requests", 12, "one_leader violated"),
         ("own_variant", 12, "Id=8"),
-        ("permits", 0, "sampled: "),
+        ("permits", 0, " random "),
     ],
 )
 def test_no_stage_drops_out_in_silence(data, name, code, said):
@@ -99,7 +99,7 @@ def test_a_size_that_the_requests_do_not_fit_is_named(data, tmp_path):
     ],
 )
 def test_published_bugs(data, name, code, said):
-    result, out = check(data / f"{name}.py", "--effort", 1)
+    result, out = check(data / f"{name}.py", "--effort", 1, *["--details"] * (not code))
     assert (result, said in out) == (code, True), out
 
 
@@ -137,7 +137,7 @@ class Mine(Raft):
 def test_a_constant_that_the_models_leave_open_chooses_no_instance(tmp_path):
     (file := tmp_path / "with_parameter.py").write_text(WITH_PARAMETER, "utf-8")
     code, out = check(file, "--const", "limit=3")
-    assert (code, "larger-instance: state_machine_safety violated" in out) == (12, True), out
+    assert (code, "state_machine_safety violated" in out) == (12, True), out
     replay = shlex.split(re.search(r"to replay: ballotproof check (.*)", out)[1])
     assert "limit=3" in replay
     assert check(*replay)[0] == 12

@@ -124,7 +124,7 @@ def test_a_long_search_for_a_variant_says_how_to_start_a_file(tmp_path, monkeypa
     monkeypatch.setattr(proof_subject, "PATIENCE_S", 0)
     without_rules = VARIANT.replace("raft", "lease").replace("Raft", "Lease")
     (tmp_path / "marked.py").write_text(without_rules, "utf-8")
-    _, said = run_here(["prove", "marked.py", "--jobs=1"], tmp_path)
+    _, said = run_here(["prove", "marked.py", "--jobs=1", "--details"], tmp_path)
     assert re.search(r"not proved so far; the search goes on\n.*--write marked_lemmas.py", said), (
         said
     )

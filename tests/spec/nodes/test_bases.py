@@ -157,7 +157,9 @@ def test_the_reduced_search_tries_every_draw(tmp_path):
     text = COINS.replace("def on_request", f"{gossip}{start}def on_request")
     for limit, expected in ((1, 12), (2, 0)):
         (tmp_path / "coins.py").write_text(text.replace("base + 1", f"base + {limit}"), "utf-8")
-        code, said = run_here(["check", "coins.py", "--size", "Id=3", "--threads", "1"], tmp_path)
+        code, said = run_here(
+            ["check", "coins.py", "--size", "Id=3", "--threads", "1", "--details"], tmp_path
+        )
         assert code == expected, said
     assert "reduced search" in said
 

@@ -48,7 +48,7 @@ def test_the_bug_of_2015_is_not_proved(tmp_path):
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_joint_consensus_is_safe_and_makes_progress(tmp_path):
-    code, said = run_on(JOINT, tmp_path, "check")
+    code, said = run_on(JOINT, tmp_path, "check", "--details")
     assert (code, "progress holds" in said, "no stall" in said) == (0, True, True), said
 
 
@@ -56,7 +56,7 @@ def test_joint_consensus_is_safe_and_makes_progress(tmp_path):
 @pytest.mark.nightly
 @pytest.mark.parametrize("text", [PRE_VOTE, WITH_PRE_VOTE], ids=["alone", "with both features"])
 def test_the_pre_vote_of_the_manual_is_safe_and_makes_progress(text, tmp_path):
-    code, said = run_on(text, tmp_path, "check")
+    code, said = run_on(text, tmp_path, "check", "--details")
     assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
 
 
@@ -67,7 +67,7 @@ def test_pre_vote_stalls_if_a_poll_does_not_spread_its_term(tmp_path):
 
 
 def test_a_variant_passes_on_the_messages_of_a_feature_in_translated_code(tmp_path):
-    _, said = run_on(WITH_PRE_VOTE, tmp_path, "check", "--no-grow", "--size", "Id=2")
+    _, said = run_on(WITH_PRE_VOTE, tmp_path, "check", "--no-grow", "--size", "Id=2", "--details")
     assert ("reduced" in said, "plain Python" in said) == (True, False), said
 
 
@@ -118,7 +118,9 @@ def test_a_bug_from_a_tracker_is_found(name, tmp_path):
 @pytest.mark.parametrize("name", ["late_snapshot", "empty_log_term"])
 def test_a_fix_that_reads_the_snapshot_keeps_the_lemmas_of_its_base(name, tmp_path, monkeypatch):
     monkeypatch.setattr(starting_proof, "find_machine", lambda _: None)  # as if its rules failed
-    code, said = run_on((TRACKED / f"{name}_fix.py").read_text("utf-8"), tmp_path, "prove")
+    code, said = run_on(
+        (TRACKED / f"{name}_fix.py").read_text("utf-8"), tmp_path, "prove", "--details"
+    )
     assert (code, "no further lemma is needed" in said) == (0, True), said
 
 

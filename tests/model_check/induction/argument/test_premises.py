@@ -127,6 +127,6 @@ def test_a_long_proof_prints_each_answer_when_it_is_known(tmp_path, monkeypatch)
     monkeypatch.setattr(early_answers, "QUIET_S", 0)
     low = define("low", "all(m.stamp.number < 2 for m in self.notes)")
     lines = prove(tmp_path, low + LEMMAS, "--no-cache")[1].splitlines()
-    report = next(i for i, x in enumerate(lines) if x.startswith("relay.py/lemmas"))
+    report = next(i for i, x in enumerate(lines) if not x.startswith(" "))
     assert lines[0] == "  low is not inductive for copy(Note)"
     assert "  spare holds, if the other lemmas do" in lines[:report]

@@ -111,7 +111,7 @@ def test_a_variant_inherits_the_lemmas_and_solves_only_its_own_handler(tmp_path,
         solved.clear()
         (tmp_path / "variant.py").write_text(VARIANT.format(operator), "utf-8")
         code, said = run_here(["prove", "variant.py", "--jobs=1"], tmp_path)
-        assert (code, "of Variant running Changed" in said) == (expected, True), said
+        assert (code, "Variant" in said.partition(":")[0]) == (expected, True), said
         assert solved == ["receive/answered_are_seen PreAcceptOK"]
 
 

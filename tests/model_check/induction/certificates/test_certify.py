@@ -22,7 +22,7 @@ from .helpers import certify, check, example, fail_attempts_with_tags
 def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None:
     code, text = certify(tmp_path, "paxos.single_decree")
     assert code == ExitCode.HOLDS, text
-    assert "It is proved that " in text
+    assert text.startswith("SingleDecree is proved for every size: ")
     assert f"certified: 79 proof obligations; to check again: python -I -S {tmp_path}" in text
     assert (tmp_path / "check.py").read_bytes() == Path(checker.__file__).read_bytes()
     code, text = check(tmp_path)

@@ -54,12 +54,12 @@ class Saved(Raft):
 
 def test_the_guesses_are_saved_and_prove_the_variant_again(tmp_path):
     file = write(tmp_path, SAVED.replace("INDEX", "self.commit_index"))
-    code, said = run_here(["prove", file.name, "--write", "saved_facts.py"], tmp_path)
+    code, said = run_here(["prove", file.name, "--write", "saved_facts.py", "--details"], tmp_path)
     assert code == 0, said
     assert "each handler obeys the rules" in said
     assert "of the contract: order, validity" in said
     assert "node.saved <= h." in (tmp_path / "saved_facts.py").read_text("utf-8")
-    code, said = run_here(["prove", "saved_facts.py", "--lock"], tmp_path)
+    code, said = run_here(["prove", "saved_facts.py", "--lock", "--details"], tmp_path)
     assert code == 0, said
     assert " written" in said
     assert "a proof by the rules needs none" in said
@@ -121,7 +121,7 @@ def test_the_search_goes_on_from_a_run_that_breaks_a_rule(tmp_path, monkeypatch)
 
 @pytest.mark.slow
 def test_a_commit_by_counting_is_proved_for_majorities(tmp_path):
-    code, said = run_here(["prove", str(COMMIT_RULES / "rule_09.py")], tmp_path)
+    code, said = run_here(["prove", str(COMMIT_RULES / "rule_09.py"), "--details"], tmp_path)
     assert (code, "each handler obeys the rules" in said) == (0, True), said
     assert "Quorum means a majority" in " ".join(said.split())
 
@@ -129,6 +129,6 @@ def test_a_commit_by_counting_is_proved_for_majorities(tmp_path):
 @pytest.mark.slow
 def test_other_seeds_are_tried(tmp_path):
     file = write(tmp_path, "class Mine(Raft): ...")
-    code, said = run_here(["prove", file.name, "--seeds", "1"], tmp_path)
+    code, said = run_here(["prove", file.name, "--seeds", "1", "--details"], tmp_path)
     assert (code, "each handler obeys the rules" in said) == (0, True), said
     assert re.search(r"with 1 other seeds: (\d+) of \1 obligations", said)

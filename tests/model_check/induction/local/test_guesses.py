@@ -21,7 +21,7 @@ def test_an_exception_is_saved_and_proves_the_variant_again(tmp_path):
     assert code == 0, said
     saved = (tmp_path / "erases_facts.py").read_text("utf-8")
     assert "if node.committed is not None:\n        return True\n" in saved
-    code, said = run_here(["prove", "erases_facts.py", "--certify", "out"], tmp_path)
+    code, said = run_here(["prove", "erases_facts.py", "--certify", "out", "--details"], tmp_path)
     assert (code, "guessed" in said) == (0, False), said
 
 

@@ -62,10 +62,10 @@ def write_example(folder, old="", new=""):
 
 def test_the_example_of_the_manual_is_proved_saved_and_certified(tmp_path):
     write_example(tmp_path)
-    code, said = run_here(["prove", "announce.py", "--write", "saved.py"], tmp_path)
+    code, said = run_here(["prove", "announce.py", "--write", "saved.py", "--details"], tmp_path)
     assert (code, "also proved, of the contract: validity" in said) == (0, True), said
     assert "h.is_chosen(1, m.value)" in (tmp_path / "saved.py").read_text("utf-8")
-    code, said = run_here(["prove", "saved.py", "--certify", "certificate"], tmp_path)
+    code, said = run_here(["prove", "saved.py", "--certify", "certificate", "--details"], tmp_path)
     assert (code, "certified:" in said, "obeys the rules" in said) == (0, True, True), said
 
 

@@ -104,7 +104,9 @@ def test_a_rule_has_its_exception_and_no_more(name, is_safe):
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(2, 11))
 def test_a_commit_rule_in_another_style_obeys_the_rules(number, tmp_path):
-    code, said = run_here(["prove", str(COMMIT_RULES / f"rule_{number:02}.py")], tmp_path)
+    code, said = run_here(
+        ["prove", str(COMMIT_RULES / f"rule_{number:02}.py"), "--details"], tmp_path
+    )
     assert (code, "each handler obeys the rules" in said) == (0, True), said
 
 

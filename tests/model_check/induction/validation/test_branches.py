@@ -149,7 +149,7 @@ MODELS = [Model(name="two", protocol=Peers, sizes={Id: 2}, **given)]
 def test_a_forgotten_loop_may_change_a_map(tmp_path):
     """A broadcast on lossy FIFO channels is such a loop."""
     (tmp_path / "peers.py").write_text(BROADCASTS, "utf-8")
-    code, said = run_here(["prove", "peers.py", "--jobs=1", "--no-cache"], tmp_path)
+    code, said = run_here(["prove", "peers.py", "--jobs=1", "--no-cache", "--details"], tmp_path)
     assert (code, "proved for every size, on the network FIFO" in said) == (0, True), said
 
 

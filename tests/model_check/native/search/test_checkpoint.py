@@ -343,7 +343,9 @@ def killed_again_and_again(
         process.send_signal(signal.SIGKILL)
         process.communicate()
     left = (folder / "search.json").exists()
-    process = start(*(("resume", str(folder)) if left else begin), held=chance.choice(held))
+    process = start(
+        *(("resume", str(folder)) if left else begin), "--details", held=chance.choice(held)
+    )
     output, errors = process.communicate(timeout=120)
     assert process.returncode == 0, output + errors
     assert counts(output) == COUNTS
@@ -366,7 +368,9 @@ def test_killed_two_hundred_times(seed: int, tmp_path: Path) -> None:
 
 
 def test_ctrl_c_puts_it_down(tmp_path: Path) -> None:
-    process = start(*SEVEN, "--engine", "native", "--checkpoint", str(tmp_path), "--every", "0.01s")
+    process = start(
+        *SEVEN, "--engine", "native", "--checkpoint", str(tmp_path), "--every", "0.01s", "--details"
+    )
     deadline = time.monotonic() + 60
     while not (tmp_path / "search.json").exists() and time.monotonic() < deadline:
         time.sleep(0.005)
@@ -374,7 +378,7 @@ def test_ctrl_c_puts_it_down(tmp_path: Path) -> None:
     output, errors = process.communicate(timeout=60)
     if process.returncode == 130:  # else it was done already
         assert f"ballotproof resume {tmp_path}" in output, errors
-        process = start("resume", str(tmp_path))
+        process = start("resume", str(tmp_path), "--details")
         output, errors = process.communicate(timeout=60)
     assert process.returncode == 0, errors
     assert counts(output) == COUNTS
@@ -403,7 +407,7 @@ def test_limits_are_remembered(tmp_path: Path) -> None:
         3_600.0,
         50_000,
     ]
-    process = start("resume", str(tmp_path))
+    process = start("resume", str(tmp_path), "--details")
     output, errors = process.communicate(timeout=60)
     assert process.returncode == 0, errors
     assert counts(output) == COUNTS

@@ -50,7 +50,7 @@ def test_an_interrupted_judgement_is_resumed_elsewhere_with_new_time(monkeypatch
     moved = (tmp_path / "own_lock.py").rename(tmp_path / "moved")
     assert "is a search of own_lock.py" in run("resume .", 64)
     moved.rename(tmp_path / "own_lock.py")
-    said = run("resume . --time 1h", 0)
+    said = run("resume . --time 1h --details", 0)
     assert "8 states, depth 4" in said
     assert "to resume" not in said
     assert not list(Path().iterdir())
@@ -60,7 +60,7 @@ def test_the_limit_that_is_advised_will_do(monkeypatch):
     monkeypatch.setattr(long_run._StateGraph, "needed_bytes", lambda *_: 1 << 30)
     said = run("check own_lock.py/strong --checkpoint c --memory 1GiB", 20)
     (advice,) = re.findall(r"--memory \w+", said)
-    assert "as expected" in run(f"resume c {advice}", 0)
+    assert "as expected" in run(f"resume c {advice} --details", 0)
     assert not list(Path("c").iterdir())
 
 

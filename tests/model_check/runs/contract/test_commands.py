@@ -56,7 +56,7 @@ CHECKS = {
 
 @pytest.mark.parametrize(("edits", "code", "text"), CHECKS.values(), ids=CHECKS)
 def test_one_declaration_gives_check_every_clause(edits, code, text, tmp_path):
-    found, said = run_on(tmp_path, "check", *edits)
+    found, said = run_on(tmp_path, "check", *edits, options=["--details"] * (not code))
     assert (found, text in " ".join(said.split())) == (code, True), said
 
 

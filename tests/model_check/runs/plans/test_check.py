@@ -234,13 +234,14 @@ def test_a_line_is_unused_only_if_no_model_or_sample_reaches_it(line):
 
 def test_a_pass_ends_with_what_it_shows_and_a_failure_with_its_cause():
     _, out = run("check", file := write(SAFE, model(), model(3)))
-    assert "The property one_leader holds in every run of" in out
-    end = f"were only sampled. To cover every size, run `ballotproof prove {file}`. 2 passed"
-    assert " ".join(out.split()).endswith(end)
-    assert len({*out.splitlines()}) == len(out.splitlines())
+    said = " ".join(out.split())
+    assert said.startswith("No bug found in Election. one_leader holds in every run on 3 nodes")
+    assert said.endswith(f"`ballotproof prove {file}` looks for one")
+    assert len(out.splitlines()) <= 5
     assert "orbit" not in out
     _, out = run("check", write(ELECTION, model()))
-    assert "\n  cause: one_leader is violated. " in out.partition("next: ")[2]
+    assert out.startswith("Bug found in Election: one_leader violated in ")
+    assert out.count("one_leader violated") == 1
 
 
 def test_the_first_failure_is_written_after_the_verdict():
@@ -277,11 +278,11 @@ def test_the_cache_sees_a_file_that_a_memoised_function_has_read(monkeypatch):
     [
         pytest.param(*x, id=x[1])
         for x in [
-            ("check", "figure8_control", 12, "larger-instance: state_machine_safety violated"),
+            ("check", "figure8_control", 12, "state_machine_safety violated"),
             ("check", "crash_on_clock", 65, "in a run that ends with these steps"),
             ("ci", "stall_history", 13, "fail to output a new command"),
             ("check", "tie_history", 12, "state_machine_safety violated"),
-            ("check --no-grow", "follower_commit", 0, "2 passed"),
+            ("check --no-grow", "follower_commit", 0, "No bug found in "),
             ("prove", "open_dict", 14, "no_vote"),
         ]
     ],
