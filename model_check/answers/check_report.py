@@ -91,7 +91,9 @@ def format_check_report(
     verdict on one of the ``named`` results says which model it is."""
     noted = [x for x in results if x.needs_attention or len(results) == 1]
     noted = [x for x in noted if _verdict_of(x).evidence.remarks.qualifier != NOT_AWAITED]
-    failed = sorted((x for x in noted if _has_failed(x)), key=lambda x: x.code is not code)
+    failed = sorted(
+        (x for x in noted if _has_failed(x)), key=lambda x: (x.code is not code, not _has_run(x))
+    )
     own = (line for x in noted for line in format_warnings(_verdict_of(x)))
     said = _without_repeats([*own, *(line for x in remarks for line in format_warning(x))])
     if not failed:
@@ -130,6 +132,10 @@ def _name(result: ModelResult) -> str:
 def _has_failed(result: ModelResult) -> bool:
     is_unexpected = result.outcome is not None and result.outcome.as_expected is False
     return is_unexpected or not isinstance(_verdict_of(result), Holds | Unknown)
+
+
+def _has_run(result: ModelResult) -> bool:
+    return any(x.counterexample.behaviour for x in violations_of(_verdict_of(result)))
 
 
 def _without_repeats(lines: Iterable[str]) -> list[str]:
@@ -261,11 +267,11 @@ def _report_failure(
     assert isinstance(model, Model)
     verdict, evidence = result.outcome.verdict, result.outcome.verdict.evidence
     violations = violations_of(verdict)
-    has_run = any(x.counterexample.behaviour for x in violations)
+    has_run = _has_run(result)
     bounds = without_limits(evidence.bounds) if has_run else evidence.bounds
     what = f"{headline(verdict)}, {describe_instances(model.protocol, [bounds])}"
     opening = "Bug found in" if has_run and not result.may_be_safe else "The check fails for"
-    if has_run and violations[0].kind is PropertyKind.LIVENESS:
+    if violations and violations[0].kind is PropertyKind.LIVENESS:
         opening = "Liveness violation in"
     body, lines = list[str](), _keep_plain(_list_lines(result))
     if isinstance(verdict, AssumptionFalse):

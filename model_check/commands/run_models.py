@@ -789,7 +789,7 @@ def suggest_next_command(command: Method, result: ModelResult, options: Options)
     """Say what to type after the verdict on a model, if anything."""
     assert result.outcome is not None
     verdict, evidence = result.outcome.verdict, result.outcome.verdict.evidence
-    if result.code is ExitCode.VACUOUS:
+    if result.code is ExitCode.VACUOUS or (result.code is ExitCode.LIMIT and verdict):
         return "do what the lines above advise, and run this again"
     if any(x.counterexample.steps for x in violations_of(verdict)):
         if command == "check" and not (options.html or options.resume):

@@ -133,7 +133,7 @@ class Careful(Shared):
     ],
 )
 def test_a_base_is_checked_unless_it_is_abstract(bases, mark, code, folder):
-    found, said = run(folder, "check lock.py", "lock.py", more=SHARED.format(bases, mark))
+    found, said = run(folder, "check lock.py --details", "lock.py", more=SHARED.format(bases, mark))
     assert (found, "Careful/two: holds" in said) == (code, True), said
 
 
@@ -258,7 +258,7 @@ CONTROL = 'model(Barging, properties=["one_inside"], expect=Violated("one_inside
             15,
             "no model of Barging selects one_inside",
         ),
-        (NOT_ALL_INSIDE, ["model(Claiming)", CONTROL], 0, "3 passed"),
+        (NOT_ALL_INSIDE, ["model(Claiming)", CONTROL], 0, "No unexpected bug found"),
     ],
     ids=["control", "reachable", "base", "heir", "correct"],
 )

@@ -197,11 +197,11 @@ Next == x' = IF N > 1000000 THEN x + 2 ELSE x + 1
 Inv == x >= 0"""
     words = ["prove", write(tmp_path, text, "N = 1"), "--jobs", "1"]
     result = run(*words)
-    assert (result.exit_code, "`--const NAME=VALUE`" in result.stderr) == (0, True)
+    assert (result.exit_code, "`--const NAME=VALUE`" in result.stdout) == (0, True)
     answer = json.loads(run(*words, "--strict", "--json").stdout)
     assert (answer["exit_code"], answer["proofs"][0]["exit_code"]) == (15, 15)
     result = run(*words, "--strict", "--const", "N=1000001")
-    assert (result.exit_code, result.stderr) == (0, "")
+    assert (result.exit_code, "note: " in result.output) == (0, False)
 
 
 @pytest.mark.parametrize(

@@ -184,7 +184,7 @@ def test_validation_alone_voids_a_wrong_verdict(write, monkeypatch, case, small)
     result = check(write(case))
     assert (result.exit_code, "a live " in result.output) == (65, True), result.output
     monkeypatch.setattr(node_code, "validate_tables", lambda _: 0)
-    assert check(write(case)).output.startswith("holds")
+    assert check(write(case)).output.startswith("No bug found")
 
 
 @pytest.mark.parametrize("case", ["post_init", "default_dict"])

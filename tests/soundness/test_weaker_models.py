@@ -34,7 +34,7 @@ def list_refusals_of_run(file, nodes):
 
 
 def test_a_verdict_and_run_name_a_narrowed_step(write):
-    result = check(file := write("restart_narrowed"))
+    result = check(file := write("restart_narrowed"), "--details")
     assert f"holds for Id=3; within few_terms, where {NAMED}" in " ".join(result.stdout.split())
     (warning,) = list_refusals_of_run(file, 3)
     assert "only with its own Election.restart()" in warning

@@ -18,7 +18,7 @@ ANSWERS = {
     "fast_pairs": (65, "error[BP324]"),
     "aborted": (65, "may be a defaultdict"),
     "guessed_loop": (12, "violates applies_in_order"),
-    "shared_set": (14, "open: line 23 may share a set[Id] that line 21 changes"),
+    "shared_set": (14, "line 23 may share a set[Id] that line 21 changes"),
 }
 
 
@@ -84,7 +84,7 @@ MODELS = [Model(name="m", protocol=Votes, sizes={Id: 2}, constants={"weight": 2}
 )
 def test_only_an_operand_from_constants_is_an_assumption(operand, code, text, tmp_path):
     (tmp_path / "votes.py").write_text(WEIGHTS.replace("OPERAND", operand), "utf-8")
-    found, said = run_here(["prove", "votes.py", "--jobs", "1"], tmp_path)
+    found, said = run_here(["prove", "votes.py", "--jobs", "1", "--details"], tmp_path)
     assert (found, text in said) == (code, True), said
 
 

@@ -119,7 +119,7 @@ def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
     assert record["larger searches"] == record["progress"] == ("not run", reason)
     if "--max-states" not in options:
         line = f"not run: sampling, recovery, larger searches, progress, since {reason}"
-        assert line in check(safe, *options.split())[1]
+        assert line in check(safe, "--details", *options.split())[1]
 
 
 WITH_PARAMETER = """from ballotproof import Const
@@ -196,7 +196,7 @@ def test_a_pass_says_how_deep_it_went_and_what_never_ran(safe):
     dead = "if len(self.votes) > 9:\n                self.voted = False"
     safe.write_text(text := SAFE_TEXT.replace("# counted", dead), "utf-8")
     line = text[: text.index("self.voted = False")].count("\n") + 1
-    code, out = check(safe)
+    code, out = check(safe, "--details")
     assert code == 0
     assert f"never ran: {safe}:{line}\n" in out or f"{safe.name}:{line}\n" in out
     assert " times Ask\n" in out
@@ -229,7 +229,7 @@ def test_an_interrupted_stage_reports_what_was_covered(safe, monkeypatch, error,
         raise error
 
     monkeypatch.setattr(NodeGrowth, "_grow", stop)
-    result, out = check(safe)
+    result, out = check(safe, "--details")
     assert (result, f"cut short: larger searches, since {reason}" in out) == (code, True), out
     assert "sampled: " in out
     assert "searched completely: Id=3" in out
@@ -246,14 +246,14 @@ def test_a_search_that_never_ends_does_not_hide_a_stall(safe, monkeypatch):
     text = SAFE_TEXT.replace(*ENDLESS[0]).replace(*ENDLESS[1])
     text += "\nfrom dataclasses import replace\nMODELS += [replace(MODELS[0], name='again')]"
     safe.write_text(f'{text}\nPROGRESS = "output"\n', "utf-8")
-    code, out = check(safe)
+    code, out = check(safe, "--details")
     assert (code, "stopped since another stage has failed" in out) == (13, True), out
     assert "time limit" not in out
 
 
 def test_a_variable_that_names_no_goal_is_the_users_own(safe):
     safe.write_text(f'{SAFE_TEXT}\nPROGRESS = "soon"\n', "utf-8")
-    code, out = check(safe)
+    code, out = check(safe, "--details")
     assert (code, "states no goal" in " ".join(out.split())) == (0, True)
 
 

@@ -41,7 +41,9 @@ def test_an_interrupted_search_says_why_and_writes_a_draft(tmp_path, monkeypatch
     monkeypatch.setattr(inference, "run", interrupt)
     monkeypatch.setattr(proof_subject, "PATIENCE_S", 0)
     shutil.copy(GUIDE / "dependencies.py", tmp_path)
-    code, said = run_here(["prove", "dependencies.py", "--jobs=1", "--write", "draft.py"], tmp_path)
+    code, said = run_here(
+        ["prove", "dependencies.py", "--jobs=1", "--write", "draft.py", "--details"], tmp_path
+    )
     assert (code, "writes draft.py for your own lemmas" in said) == (130, True), said
     assert "PROOFS" not in (tmp_path / "draft.py").read_text("utf-8")
     code, said = run_here(["prove", "draft.py", "--jobs=1"], tmp_path)

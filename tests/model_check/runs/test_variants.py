@@ -105,7 +105,7 @@ def test_ci_names_the_class_and_the_model_that_the_failing_instance_is_made_of(f
 )
 def test_the_summary_says_whether_a_safe_change_was_tested(folder, guests, summary):
     write(folder, f"if len(self.seated) == {guests}: self.bill += 1")
-    checked = run("check mine.py")
+    checked = run("check mine.py --details")
     assert (checked.exit_code, checked.stdout.splitlines()[-1]) == (0, summary)
 
 
@@ -157,7 +157,10 @@ def test_a_new_paxos_fails_on_a_bug_that_needs_a_third_ballot(folder):
     text = text.replace("def follows", never + "def follows")
     file.write_text(text.replace("class Lowest", imports + "class Lowest"))
     checked = run("check lowest.py")
-    assert (checked.exit_code, checked.stdout[:18]) == (12, "agreement violated"), checked.output
+    assert (checked.exit_code, checked.stdout[:39]) == (
+        12,
+        "Bug found in Lowest: agreement violated",
+    ), checked.output
 
 
 @pytest.mark.parametrize("base", modules_with_instances())

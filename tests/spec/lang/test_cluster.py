@@ -170,7 +170,7 @@ def test_a_certificate_states_the_contract_and_hashes_imported_constants(tmp_pat
     source = text("k: int = 0$def on_start(self): self.k = LIMIT", "n.k < 2")
     proofs = 'PROOFS = [Proof(name="p", protocol=C, of=C, instances=MODELS)]\n'
     (tmp_path / "kept.py").write_text(f"from node_limit import LIMIT{source}{proofs}", "utf-8")
-    code, said = run_here(["prove", "kept.py", "--certify", "out"], tmp_path)
+    code, said = run_here(["prove", "kept.py", "--certify", "out", "--details"], tmp_path)
     assert (code, "every size; trusts: host" in said) == (0, True), said
     (theorem,) = (
         json.loads(x.read_bytes())["theorem"] for x in (tmp_path / "out").glob("*.system.json")

@@ -181,7 +181,7 @@ def test_outputs_that_no_property_sees_fail_a_strict_check(tmp_path):
     file.write_text(
         file.read_text().replace("has_heard = True", "has_heard = True; self.output(True)")
     )
-    code, said = run_here(["check", "vote.py", "--no-grow", "--strict"], tmp_path)
+    code, said = run_here(["check", "vote.py", "--no-grow", "--strict", "--details"], tmp_path)
     assert (code, "no property sees the outputs of Listener" in said) == (15, True), said
     assert "(Vote running Voter and Listener)" in said
 

@@ -191,7 +191,7 @@ def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):
     timers = 'def on_start(self) -> None:\n        self.set_timer("late", 1000)\n    '
     timers += "def on_timeout(self, timer: str) -> None:\n        self.output(9)\n    "
     (tmp_path / "coins.py").write_text(COINS.replace("def on_r", f"{timers}def on_r"), "utf-8")
-    code, said = run_here(["check", "coins.py"], tmp_path)
+    code, said = run_here(["check", "coins.py", "--details"], tmp_path)
     assert (code, "delays are ignored" in said) == (12, True), said
 
 
