@@ -47,7 +47,7 @@ def check_mutant(number: int, package: Path, effort: float) -> tuple[bool, str]:
 
 def _passes(bases: str, folder: Path, effort: float) -> bool:
     (folder / "mine.py").write_text(VARIANT.format(bases), "utf-8")
-    words = "check", "mine.py", "--effort", str(effort), "--threads", "1"
+    words = "check", "mine.py", "--effort", str(effort), "--threads", "1", "--details"
     took = run(
         [sys.executable, "-m", "ballotproof", *words],
         folder=folder,  # which comes first in the path of `python -m`

@@ -68,7 +68,9 @@ class Checkout:
         )
 
     def check(self, command: Command) -> Took:
-        return self.run_python(MAIN, "check", *command.arguments, folder=command.folder)
+        return self.run_python(
+            MAIN, "check", "--details", *command.arguments, folder=command.folder
+        )
 
 
 def list_commands(examples: Path | None) -> Iterator[Command]:

@@ -97,7 +97,7 @@ def time_first_answer(python: str, file: str) -> float:
     """The other release may have no first answer, so its whole check is timed."""
     if python != sys.executable:
         return time_pass(python, file)
-    took = check(python, Path(file), until="so far: ")
+    took = check(python, Path(file), "--details", until="so far: ")
     if "so far: " not in took.output:
         raise Failed(f"{file} gets no first answer:\n{took.output[-2000:]}")
     return took.wall_s  # on one core; a killed command does not report the time of its children

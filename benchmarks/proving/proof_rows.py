@@ -129,7 +129,7 @@ def bounded(settings: Settings) -> list[Row]:
     deep = ("bound", "paxos.single_decree/3-acceptors-2-ballots", "--size", "Ballot=3")
     broken = ("bound", "broken.paxos_own_value", "--depth", "12", "--no-diagram")
     holds = repeated(partial(_bound, *deep, "--depth", "20", says="holds"), settings.repeats)
-    found = repeated(partial(_bound, *broken, says="after 12 steps"), settings.repeats)
+    found = repeated(partial(_bound, *broken, says="violated in 12 steps"), settings.repeats)
     return [
         Row("Paxos, 3 acceptors, 3 ballots, 2 values, no violation within 20 steps, by Z3, CPU",
             holds.shown(1, "s"), "60 s", "10 s"),

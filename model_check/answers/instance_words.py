@@ -99,7 +99,7 @@ def _list_parts(protocol: type[Any], bounds: InstanceBounds) -> list[str]:
 def _list_conditions(protocol: type[Any], bounds: InstanceBounds) -> Iterator[str]:
     """Majorities and a network with every fault are what a reader assumes. The code need not even
     read the majorities that its model lists."""
-    yield from (f"{sets} as a {x}" for x, sets in bounds.quorums if not _is_majority(sets))
+    yield from (f"{sets} as {x}" for x, sets in bounds.quorums if not _is_majority(sets))
     yield from (_describe_constant(*x) for x in bounds.constants)
     if bounds.network not in (None, str(SetNetwork())):
         yield f"the network {bounds.network}"

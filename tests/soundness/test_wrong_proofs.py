@@ -26,7 +26,7 @@ ANSWERS = {
 def test_an_unsafe_protocol_is_neither_proved_nor_certified(name, tmp_path):
     shutil.copy(DATA / f"{name}.py", tmp_path)
     code, said = run_here(["prove", f"{name}.py", "--jobs", "1", "--certify", "made"], tmp_path)
-    assert (code, ANSWERS[name][1] in said) == (ANSWERS[name][0], True), said
+    assert (code, ANSWERS[name][1] in " ".join(said.split())) == (ANSWERS[name][0], True), said
     assert checker.main([str(tmp_path / "made")]) == 1
 
 

@@ -56,7 +56,7 @@ def run_variant(command, old, new, folder):
     assert run_here(["new", "mine", "--base", "lock.py"], folder)[0] == 0
     file = folder / "mine.py"
     file.write_text(file.read_text().replace(old, new))
-    return run_here([command, "mine.py"], folder)
+    return run_here([command, "mine.py", "--details"], folder)
 
 
 @pytest.mark.parametrize(

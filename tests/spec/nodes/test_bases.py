@@ -54,7 +54,7 @@ def test_a_variant_with_a_bug_is_refuted_and_differs_from_its_base(tmp_path):
 @pytest.mark.nightly
 def test_a_safe_variant_is_proved_by_the_rules_of_its_base(tmp_path):
     write_variant(tmp_path, PROMISE, "m.ballot.round > self.promised.round")
-    code, said = run_here(["prove", "mine.py", "--jobs", "1"], tmp_path)
+    code, said = run_here(["prove", "mine.py", "--jobs", "1", "--details"], tmp_path)
     assert (code, "each handler obeys the rules" in said) == (0, True), said
 
 

@@ -79,7 +79,7 @@ PROOFS = {
 @pytest.mark.slow
 @pytest.mark.parametrize(("edits", "code", "text"), PROOFS.values(), ids=PROOFS)
 def test_prove_proves_refutes_or_names_each_clause(edits, code, text, tmp_path):
-    found, said = run_on(tmp_path, "prove", *edits)
+    found, said = run_on(tmp_path, "prove", *edits, options=["--details"])
     assert (found, text in said) == (code, True), said
 
 
