@@ -13,12 +13,11 @@ from ..explore.system import Remark
 from .ansi_colours import PLAIN, Colouriser
 from .instance_bounds import InstanceBounds, name_node_classes, name_subject
 from .instance_words import describe_instances, is_smaller, without_limits
-from .phrases import describe_stop_reason, join_names
+from .phrases import describe_stop_reason, join_names, pluralise
 from .short_report import Report, explain_failed_pass
 from .stages import Detail, Searched, StageStatus, format_stages
 from .text_report import (
     ModelResult,
-    count_states,
     format_engine_and_seed,
     format_expectation_result,
     format_full_report,
@@ -31,6 +30,7 @@ from .verdict import (
     NOT_AWAITED,
     AssumptionFalse,
     CheckedProperty,
+    Evidence,
     ExitCode,
     Holds,
     Unknown,
@@ -210,7 +210,7 @@ def _describe_coverage(results: Sequence[ModelResult], details: Sequence[Detail]
     searched = [Searched(x.bounds, _list_claims(x.properties, x.unjudged)) for x in held]
     searched += (x for detail in details for x in detail.searched)
     is_counted = len(searched) == len(held) == 1 and not held[0].remarks.qualifier
-    count = f" ({count_states(held[0], details=False)})" if is_counted else ""
+    count = f" ({_count_states(held[0])})" if is_counted else ""
     for claims, instances in _keep_largest(searched).items():
         where = describe_instances(protocol, instances) + count
         names = [*claims]
@@ -234,6 +234,11 @@ def _describe_coverage(results: Sequence[ModelResult], details: Sequence[Detail]
             yield "Liveness was not checked."
 
 
+def _count_states(evidence: Evidence) -> str:
+    symmetry = " up to symmetry" * (evidence.permutations is not None)
+    return pluralise(evidence.states, "state") + symmetry
+
+
 def _keep_largest(searched: Sequence[Searched]) -> dict[tuple[str, ...], list[InstanceBounds]]:
     """Return the instances for each list of claims, except those that a larger one stands for."""
     largest: dict[tuple[str, ...], list[InstanceBounds]] = {}
@@ -255,7 +260,7 @@ def _describe_unfinished(result: ModelResult) -> Iterator[str]:
     if isinstance(verdict := _verdict_of(result), Unknown):
         evidence = verdict.evidence
         where = describe_instances(_protocol_of(result), [evidence.bounds])
-        yield f"Only some runs were searched {where} ({count_states(evidence, details=False)})."
+        yield f"Only some runs were searched {where} ({_count_states(evidence)})."
 
 
 # -------------------------------------------------------------------------------------- a failure

@@ -21,6 +21,7 @@ from .value_formatting import render
 
 __all__ = [
     "InstanceBounds",
+    "describe_fairness",
     "instance_bounds_of",
     "liveness_property_names",
     "name_node_classes",

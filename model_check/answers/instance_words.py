@@ -15,7 +15,7 @@ from ...spec.lang.network import SetNetwork
 from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.source import method_ast
-from .instance_bounds import InstanceBounds
+from .instance_bounds import InstanceBounds, describe_fairness
 from .phrases import join_names, pluralise
 
 __all__ = ["describe_instances", "is_smaller", "name_nodes", "without_limits"]
@@ -33,7 +33,10 @@ def describe_instances(protocol: type[Any], instances: Sequence[InstanceBounds])
     text = _join(" and on ".join(dict.fromkeys(each)), shared, ", all" * bool(parts[1:]))
     conditions = (x for each in instances for x in each.restrictions)
     where = " and ".join(dict.fromkeys(conditions))
-    return f"on {text}" + f", where {where}" * bool(where)
+    assumed = "; ".join(describe_fairness(dict.fromkeys(x for y in instances for x in y.fairness)))
+    return (
+        f"on {text}" + f", where {where}" * bool(where) + f", assuming: {assumed}" * bool(assumed)
+    )
 
 
 def _join(first: str, others: Sequence[str], word: str = "") -> str:
@@ -109,7 +112,7 @@ def _list_conditions(protocol: type[Any], bounds: InstanceBounds) -> Iterator[st
         yield "no restarts"
     yield from (f"the constraint {x}" for x in bounds.constraints if not _only_limits(protocol, x))
     yield from (f"the assumption {x} false" for x in bounds.ignored)
-    kept = {x: getattr(bounds, x) for x in ("lengths", "integers", "fairness", "steps")}
+    kept = {x: getattr(bounds, x) for x in ("lengths", "integers", "steps")}
     yield from InstanceBounds(sizes=(), **kept).describe_each_bound()
 
 

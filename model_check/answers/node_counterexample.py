@@ -89,11 +89,9 @@ def format_node_counterexample(
     because = [x for reason in reasons for x in wrap(reason, "  ", "      ", width)]
     if claim.kind not in OF_PROGRESS:
         lines += because
-    for focus in Focus:
-        panels = RoundPanels(run, paint, width, own_fields, focus, step)
-        if len(rounds := panels.format_rounds()) <= focus.most_lines:
-            break
-    lines += ["", *rounds]
+    layouts = (RoundPanels(run, paint, width, own_fields, x, step) for x in Focus)
+    panels = next(x for x in layouts if x.is_short_enough())
+    lines += ["", *panels.format_rounds()]
     omitted = panels.list_omissions()
     note = f"left out: {', '.join(omitted) or 'what never changes'}; see --details"
     lines += [paint("dim", x) for x in wrap(note, "", "  ", width)]
@@ -109,7 +107,7 @@ def _describe_cause(run: NodeRun) -> tuple[list[str], int | None]:
     harm = find_first_harm(run, cause)
     said = [f"{harm.describe_step()}."] if harm.step else []
     if harm.step != cause.step:
-        said.append(f"The change matters again in step {cause.step}.")
+        said.append(f"Also in step {cause.step}.")
     if not said or cause.changed != (cause.method,):
         said.append(describe_difference(cause.variant, cause.base, cause.changed))
     return said, harm.step

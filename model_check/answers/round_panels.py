@@ -47,10 +47,6 @@ class Focus(IntEnum):
     RESULTS = 4
     """The first and the last of those steps, and the cause."""
 
-    @property
-    def most_lines(self) -> int:
-        return MOST_LINES // 2 if self is Focus.EVERYTHING else MOST_LINES
-
 
 class RoundPanels:
     """Lays out a run. ``own_fields`` are the fields of the cluster whose changes are shown, and
@@ -88,6 +84,10 @@ class RoundPanels:
         if behaviour.loop is not None:
             lines.append(self._indent + self._paint("action", behaviour.for_ever()))
         return lines
+
+    def is_short_enough(self) -> bool:
+        most = MOST_LINES // 2 if self._focus is Focus.EVERYTHING else MOST_LINES
+        return self._focus is max(Focus) or len(self.format_rounds()) <= most
 
     def list_omissions(self) -> list[str]:
         """Name what the rounds leave out, other than fields that never change."""
@@ -290,7 +290,7 @@ class RoundPanels:
         others = [x for x in changing if x not in essential]
         for name in sorted(others, key=lambda x: x in collections):
             texts = {run.text_of(x, me, name) for x in (0, *self._ends) for me in role}
-            is_wanted = self._focus is Focus.EVERYTHING and len(texts) > 1
+            is_wanted = self._focus < Focus.LAST_TABLE and len(texts) > 1
             if is_wanted and fits(name) and not (name in collections and any(run.departures)):
                 tables[-1].append(name)
             else:

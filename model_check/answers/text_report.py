@@ -54,7 +54,6 @@ __all__ = [
     "format_run_summary_line",
     "format_violation",
     "count_remarks",
-    "count_states",
     "describe_blocking_guard",
     "format_warning",
     "has_run_of_nodes",
@@ -137,7 +136,7 @@ def headline_with_unverified_assumption(verdict: Verdict) -> str:
     return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
 
 
-def count_states(evidence: Evidence, *, details: bool) -> str:
+def _count_states(evidence: Evidence, *, details: bool) -> str:
     """Node code gets symmetry reduction unasked, so only the details speak of its orbits."""
     if evidence.permutations is not None and evidence.bounds.node_classes and not details:
         return f"{pluralise(evidence.states, 'state')} up to symmetry"
@@ -148,7 +147,7 @@ def format_statistics(evidence: Evidence, *, details: bool = True) -> str:
     """Format the counts and the time of a search, and with ``details`` its rate."""
     if evidence.gates is not None:
         return f"{pluralise(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
-    said = ["at least " * evidence.at_least + count_states(evidence, details=details)]
+    said = ["at least " * evidence.at_least + _count_states(evidence, details=details)]
     if evidence.depth is not None:
         said.append(f"depth {evidence.depth}")
     said.append(pluralise(evidence.transitions, "transition"))
@@ -196,7 +195,7 @@ def format_result_line(
     if brief:
         return f"{mark}  {name}: {headline(verdict)}{expected}"
     if evidence.gates is None:
-        seen = count_states(evidence, details=False)
+        seen = _count_states(evidence, details=False)
     else:
         seen = f"at most {pluralise(evidence.bounds.steps or 0, 'step')}"
     if evidence.remarks.qualifier:

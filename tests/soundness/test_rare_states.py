@@ -49,7 +49,7 @@ def test_a_proof_is_open_if_a_number_of_the_state_may_be_rounded(
     assert run(spike(claim, value, last=2), "check", "--engine", "python")[0] == 12
     code, said = run(spike(claim, value), "prove", "--jobs", "1")
     assert code == 14
-    assert "no bug was found: `/` in line 36 may round a large number of the state." in said
+    assert "not refuted: `/` in line 36 may round a large number of the state." in said
 
 
 def test_a_proof_that_divides_only_a_size_has_no_such_condition(run: Run) -> None:

@@ -81,7 +81,7 @@ def format_proof_report(
         return [f"{title}: {verdict}; {format_duration(p.seconds)}", *body, *theorem]
     openings = {
         FALSE: f"Bug found in {name}: ",
-        OPEN: f"{name} is not proved, and no bug was found: ",
+        OPEN: f"{name} is not proved, and not refuted: ",
     }
     opening = openings.get(label, f"No full proof of {name}: {label}")
     return Report(f"{opening}{reason}.", answer.code, body=body).format(paint, width())

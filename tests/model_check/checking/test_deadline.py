@@ -177,7 +177,7 @@ def test_ctrl_c_before_a_proof_is_validated_reports_it_as_open(monkeypatch):
     )
     result = run("prove voting raft.election")
     assert result.exit_code == 130
-    assert "is not proved, and no bug was found: interrupted" in result.stdout.splitlines()[0]
+    assert "is not proved, and not refuted: interrupted" in result.stdout.splitlines()[0]
     assert "raft.election" not in result.stdout
     answer = json.loads(run("prove voting --json").stdout)
     assert [(x["proved"], x["exit_code"]) for x in answer["proofs"]] == [(False, 130)]

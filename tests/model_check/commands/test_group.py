@@ -295,7 +295,7 @@ def test_a_constraint_is_named_and_what_it_hides_is_counted(tmp_path: Path) -> N
     assert "note: the constraint few cut nothing off\n" in idle
     none = run("check", spec(tmp_path, more=CONSTRAINT + "self.count > 9"))
     assert "note: nothing was explored: every initial state is outside\n" in none.stdout
-    assert "unknown: there was no state to check for Node=2" in none.stdout
+    assert none.stdout.startswith("No verdict on Counter: there was no state to check.")
     assert none.exit_code == 14
 
 

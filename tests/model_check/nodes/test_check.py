@@ -431,7 +431,7 @@ def test_a_handler_may_return_a_call(run):
     text = VOTE.replace(f"{send}else:", f"return {send}if isinstance(message, Ask | Yes):")
     assert text != VOTE
     plain, returning = (run(x, "--details", nodes=2).output for x in (VOTE, text))
-    assert "plain Python" not in returning
+    assert "as plain Python" not in returning
     counts = [re.search(r"[\d,]+ states, depth \d+", x)[0] for x in (plain, returning)]
     assert counts[0] == counts[1]
 

@@ -49,9 +49,7 @@ def test_prove_takes_restarts_and_sizes(write, end):
 def test_a_failed_proof_shows_only_the_fields_that_matter(write):
     write(with_fields(NOT_INDUCTIVE, other=("bool", "False")))
     lines = run("prove elect.py -j1").stdout.splitlines()
-    assert lines[0].startswith(
-        "P is not proved, and no bug was found: 1 proof obligation not proved"
-    )
+    assert lines[0].startswith("P is not proved, and not refuted: 1 proof obligation not proved")
     assert [x.split()[0] for x in lines if " = " in x] == ["role", "noise"]
     assert "  win is at elect.py:20:9" in lines
     assert lines[-1] == "  next: `ballotproof prove elect.py::P --auto` looks for lemmas"

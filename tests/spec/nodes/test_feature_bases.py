@@ -57,7 +57,7 @@ def test_joint_consensus_is_safe_and_makes_progress(tmp_path):
 @pytest.mark.parametrize("text", [PRE_VOTE, WITH_PRE_VOTE], ids=["alone", "with both features"])
 def test_the_pre_vote_of_the_manual_is_safe_and_makes_progress(text, tmp_path):
     code, said = run_on(text, tmp_path, "check", "--details")
-    assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
+    assert (code, "no stall" in said, "as plain Python" in said) == (0, True, False), said
 
 
 def test_pre_vote_stalls_if_a_poll_does_not_spread_its_term(tmp_path):
@@ -68,7 +68,7 @@ def test_pre_vote_stalls_if_a_poll_does_not_spread_its_term(tmp_path):
 
 def test_a_variant_passes_on_the_messages_of_a_feature_in_translated_code(tmp_path):
     _, said = run_on(WITH_PRE_VOTE, tmp_path, "check", "--no-grow", "--size", "Id=2", "--details")
-    assert ("reduced" in said, "plain Python" in said) == (True, False), said
+    assert ("reduced" in said, "as plain Python" in said) == (True, False), said
 
 
 def ask_until(cluster, request, names, is_wanted):

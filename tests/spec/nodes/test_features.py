@@ -230,7 +230,7 @@ def test_new_writes_a_combination(tmp_path):
 )
 def test_a_pair_of_features_passes(pair, tmp_path):
     code, said = run_on(combine(*pair), tmp_path, "check", "--details", "--effort", "0.1")
-    assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
+    assert (code, "no stall" in said, "as plain Python" in said) == (0, True, False), said
     assert "never tried" not in said
 
 
@@ -241,7 +241,7 @@ def test_a_pair_of_features_passes(pair, tmp_path):
 )
 def test_all_features_pass_together(names, tmp_path):
     code, said = run_on(combine(*names), tmp_path, "check", "--details", "--effort", "1")
-    assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
+    assert (code, "no stall" in said, "as plain Python" in said) == (0, True, False), said
 
 
 @pytest.mark.slow
