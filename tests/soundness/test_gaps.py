@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from ballotproof import check_history, verify
-from ballotproof.model_check.discovery.discover import import_file
+from ballotproof.model_check.discovery.discover import find_models, import_file
+from ballotproof.model_check.frontend.diagnostics.uncalled_methods import list_unmarked_properties
 
 from ..docs.command import run_here
 
@@ -327,6 +328,11 @@ def test_a_forgotten_invariant_is_a_gap_if_a_step_breaks_it(name, test, code, fo
     found, said = run(folder, "check lock.py", "lock.py", [("\n\nMODELS", method)])
     assert (found, said.count(f"{name}() is never called")) == (code, 1), said
     assert ("is false after 1 step" in said) == (code == 15)
+
+
+def test_a_loop_invariant_is_no_forgotten_invariant():
+    found = find_models(str(FILES.parent / "as_python" / "loop_invariants.py"))
+    assert [[*list_unmarked_properties(x.model.protocol)] for x in found[:1]] == [[]]
 
 
 def test_a_proof_does_not_overlook_a_forgotten_invariant(folder):

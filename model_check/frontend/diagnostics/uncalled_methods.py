@@ -75,7 +75,8 @@ def list_unmarked_properties(protocol: type[Any]) -> Iterator[str]:
             if name.startswith(OF_HELPER) or sum(name in vars(x) for x in protocol.__mro__) > 1:
                 continue
             tree = method_ast(method)
-            if len(tree.args.args) == 1 and getattr(tree.returns, "id", "") == "bool":
+            is_test = len(tree.args.args) == 1 and getattr(tree.returns, "id", "") == "bool"
+            if is_test and not tree.decorator_list:
                 nodes = (x for base in classes for x in ast.walk(tree_of(class_ast(base)[0])))
                 if not any(isinstance(x, ast.Attribute) and x.attr == name for x in nodes):
                     yield name
