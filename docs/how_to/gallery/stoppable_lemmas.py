@@ -93,3 +93,6 @@ class Lemmas(MultiPaxosProof, StoppableCluster):
             for high, i, c in self.proposed
             if c == self.stop and low < high and i < j
         )
+
+
+WAIVED = {"StoppableCluster.validity": "`check` samples it; this proof is about the stop"}
