@@ -83,9 +83,9 @@ def test_models_and_proofs_are_tests(specs: Path) -> None:
 def test_what_fails_tells_its_story(specs: Path) -> None:
     (specs / "lock.py").write_text(LEASE.format(guard="c == c"), encoding="utf-8")
     said = run(specs, "-k", "two or any-size")
-    assert "one_holder violated in 2 steps for Client=2" in said
+    assert "one_holder violated in 2 steps, on 2 clients" in said
     assert re.search(r"2  take\(c2\)\n +held: \+ c2", said)
-    assert "any-size of Lock: " in said
+    assert "Bug found in Lock: a reachable state violates one_holder" in said
     assert "Traceback" not in said
     assert "pytest_plugin.py" not in said
 

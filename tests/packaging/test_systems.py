@@ -76,5 +76,5 @@ def test_without_the_features_of_linux(platform: str, tmp_path: Path) -> None:
     assert done.returncode == 0, done.stderr
     codes = [line.split()[-1] for line in done.stdout.splitlines() if line.startswith("ends with")]
     assert codes == ["20", "0", "0", "0"], done.stdout + done.stderr
-    assert "holds for ResourceManager=3" in done.stdout
+    assert "in every run on 3 resource managers" in " ".join(done.stdout.split())
     assert "s of processor time" in done.stdout

@@ -102,14 +102,18 @@ EDITS = {
 @pytest.mark.parametrize("case", CASES)
 def test_the_verdict_is_right(write, case):
     result, (code, said) = check(write(case)), CASES[case]
-    assert (result.exit_code, said in result.output) == (code, True), result.output
+    assert (result.exit_code, said in " ".join(result.output.split())) == (code, True), (
+        result.output
+    )
 
 
 @pytest.mark.parametrize("name", EDITS)
 def test_the_verdict_is_right_after_an_edit(write, name):
     case, edit, code, said = EDITS[name]
     result = check(write(case, *edit))
-    assert (result.exit_code, said in result.output) == (code, True), result.output
+    assert (result.exit_code, said in " ".join(result.output.split())) == (code, True), (
+        result.output
+    )
 
 
 @pytest.mark.parametrize(

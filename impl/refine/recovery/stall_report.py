@@ -135,7 +135,8 @@ def _describe_changes(cluster: VariantCluster, steps: Sequence[PlainStep]) -> It
     """The run ends with the faults, but a stall may need a later change of members or of leader.
     Such a request names a node."""
     requests = (x.arguments[1] for x in steps if x.action == "request")
-    named = (x for x in requests if any(y is n for y in list_atoms(x) for n in cluster.code.ids))
+    sorts = {*map(type, cluster.code.ids)}
+    named = (x for x in requests if any(type(y) in sorts for y in list_atoms(x)))
     if said := [*dict.fromkeys(map(render, named))]:
         more = ", and more" * (len(said) > MOST_CHANGES)
         yield f"After the faults, clients ask for {', then '.join(said[:MOST_CHANGES])}{more}."

@@ -5,15 +5,19 @@ import re
 from io import StringIO
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.impl.refine.recovery.stall_report import _describe_changes
 from ballotproof.model_check.answers.instance_bounds import InstanceBounds
 from ballotproof.model_check.answers.instance_words import describe_instances, is_smaller
 from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.cli import main
-from ballotproof.spec.nodes.raft import MODELS
+from ballotproof.model_check.rounds.scripts import PlainStep
+from ballotproof.spec.nodes.raft import MODELS, Command, Id, Submit
+from ballotproof.spec.nodes.raft_members import AddServer, RemoveServer
 
 RING = """from ballotproof import *
 from ballotproof import Cluster, Node
@@ -168,6 +172,19 @@ def test_a_larger_instance_stands_only_for_one_with_the_same_faults():
     assert is_smaller(raft_instance(2, 2, 2), raft_instance(3, 2, 2))
     assert not is_smaller(raft_instance(2, 3, 2), raft_instance(3, 2, 2))
     assert not is_smaller(raft_instance(2, 2, 2, restarts=1), raft_instance(3, 2, 2))
+
+
+def test_a_stall_names_the_changes_of_members_after_the_faults():
+    with MODELS[0].universe():
+        a, b = ids = [*Id]
+        command = next(iter(Command))
+    requests = Submit(command), RemoveServer(b), RemoveServer(b), AddServer(b)
+    steps = [PlainStep("request", (a, x)) for x in requests]
+    cluster = SimpleNamespace(code=SimpleNamespace(ids=ids))
+    assert [*_describe_changes(cluster, steps)] == [
+        "After the faults, clients ask for RemoveServer(s2), then AddServer(s2)."
+    ]
+    assert [*_describe_changes(cluster, steps[:1])] == []
 
 
 def test_a_terminal_shows_the_answer_so_far_until_the_report():
