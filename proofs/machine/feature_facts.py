@@ -250,7 +250,8 @@ def is_kept(h: History, cluster: LeaseReadsCluster, grantor: Id, leader: Id, unt
     left = time_left(cluster, leader, until)
     has_margin = 10 * time_left(cluster, grantor, node.promised_until) >= 11 * left
     is_bound = has_margin or h.is_passed(u, node.current_term)
-    return left <= 0 or (left <= LEASE_MS and is_bound and not h.has_defected(grantor, u))
+    is_loyal = u <= node.current_term and not h.has_defected(grantor, u)
+    return left <= 0 or (left <= LEASE_MS and is_bound and is_loyal)
 
 
 @fact

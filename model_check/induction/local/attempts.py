@@ -41,13 +41,15 @@ class Facts(Enum):
 
 class Attempt(NamedTuple):
     """One query, with these groups of premises. A solver that has lost its way tends to lose it
-    again, so one that ``restarts`` gets a new solver and another seed."""
+    again, so one that ``restarts`` gets a new solver and another seed. One that ``is_coarse`` does not
+    know what a quorum is, unless its goal tests one, and knows of other nodes only their view."""
 
     groups: frozenset[Group]
     resources: int
     facts: Facts = Facts.ALL
     depth: int = DEPTH
     restarts: bool = False
+    is_coarse: bool = False
 
     @property
     def limits(self) -> Limits:
@@ -58,7 +60,7 @@ class Attempt(NamedTuple):
 
 def _list_usual_attempts(base: frozenset[Group], *wider: frozenset[Group]) -> list[Attempt]:
     return [
-        Attempt(base, BRIEF, Facts.USED),
+        Attempt(base, BRIEF, Facts.USED, is_coarse=True),
         Attempt(base, LONG, Facts.SIMPLE),
         Attempt(base | TERMS, SHORT, Facts.SIMPLE),
         Attempt(base, SHORT),
@@ -74,6 +76,9 @@ OF_NODE = _list_usual_attempts(OWN, MORE, MORE | CLUSTER | {Group.RARE})
 OF_CLUSTER = _list_usual_attempts(
     CLUSTER, CLUSTER | MORE, MESSAGES, NODES, MESSAGES | NODES | MORE | {Group.RARE}
 )
+OF_CLUSTER[1:1] = [
+    Attempt(x, SHORT, Facts.SIMPLE, is_coarse=True) for x in (MESSAGES, MESSAGES | NODES)
+]
 OF_QUORUMS = [Attempt(frozenset({Group.QUORUMS}), LONG, depth=x) for x in (DEPTH, LAST_DEPTH)]
 IN_ANY_STATE = [
     *(Attempt(x, LONG) for x in (CLUSTER, MESSAGES, MESSAGES | NODES)),
@@ -183,7 +188,7 @@ class Attempts:
                 raise TimeoutError
             solver, offered = self._choose_solver(attempt, goal), dict[str, str]()
             for x in (x for x in usable if x.group in attempt.groups):
-                if (found := self._choose_form(x, name, attempt.facts)) is not None:
+                if (found := self._choose_form(x, name, attempt)) is not None:
                     solver.offer(*found)
                     offered[found[0]] = x.key
             if (core := solver.prove(goal, [*offered], attempt.limits)) is not None:
@@ -196,11 +201,14 @@ class Attempts:
             solver = self._start(self._axioms, seed=self._seed + OTHER_SEEDS)
             solver.assume(self._assumed)
             return solver
-        is_coarse = attempt.facts is Facts.USED and self._hide_quorums(goal) is goal
+        is_coarse = attempt.is_coarse and self._hide_quorums(goal) is goal
         return self._coarse if is_coarse else self._exact
 
-    def _choose_form(self, premise: Premise, goal: str, facts: Facts) -> tuple[str, Term] | None:
+    def _choose_form(self, premise: Premise, goal: str, attempt: Attempt) -> tuple[str, Term] | None:
         """Return the name and the formula that a query gets of a premise, if any."""
+        facts, is_of_others = attempt.facts, premise.group is Group.ALL_NODES
+        if attempt.is_coarse and is_of_others and premise.fact not in ("", MIRROR):
+            return None
         is_optional = self._obligations.subjects.get(premise.fact) == "node"
         is_wanted = premise.fact in (goal, MIRROR) or premise.key in self._used
         if facts is Facts.ALL or is_wanted or not is_optional:

@@ -113,8 +113,9 @@ class LeaseReads(ReadIndex):
     def take_over(self) -> None:
         self.promised_until = 0
         super().take_over()
-        last = len(self.log)
-        self.broadcast(Takeover(RequestVote(self.current_term, last, self.term_at(last))))
+        if self.role == Role.CANDIDATE:  # the only voter has won already
+            last = len(self.log)
+            self.broadcast(Takeover(RequestVote(self.current_term, last, self.term_at(last))))
 
     def on_renew(self, sender: Id, m: Renew) -> None:
         """A server that is a term ahead tells the leader, since the others ignore its requests."""
