@@ -14,6 +14,7 @@ from dataclasses import replace
 from itertools import chain
 from typing import TYPE_CHECKING
 
+from ...spec.lang import SetNetwork
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
@@ -188,13 +189,9 @@ def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool = False) -> It
         for x in warn_of_unused_parts(proof.protocol):
             is_hint = type(x) is Gap and x.entry in hints and x.advice == "remove it"
             yield Note(x.message, x.place, x.advice) if is_hint else x
+        network, restarts = proof.network or SetNetwork(), int(proof.restarts)  # as it was read
         yield from warn_of_cross_step_aliases(
-            Model(
-                name=proof.name,
-                protocol=proof.of,
-                network=proof.network,
-                restarts=int(proof.restarts),
-            )
+            Model(name=proof.name, protocol=proof.of, network=network, restarts=restarts)
         )
     if one.proof.span is not None:
         yield from warn_of_overwritten_model_list(one.proof.span.file, "PROOFS")

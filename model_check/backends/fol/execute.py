@@ -7,7 +7,7 @@ one, its weakest precondition, and no frame conditions are needed.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, TypeVar, assert_never, cast
 
@@ -40,6 +40,7 @@ from .values import (
     MapValue,
     OptionValue,
     PartlyOrderedValue,
+    RecordValue,
     SetValue,
     TupleValue,
     UnionValue,
@@ -55,7 +56,7 @@ from .values import (
     values_equal,
 )
 
-__all__ = ["SymbolicActionResult", "execute_symbolically"]
+__all__ = ["SymbolicActionResult", "execute_symbolically", "name_case"]
 
 R = TypeVar("R")
 S = TypeVar("S")
@@ -99,9 +100,13 @@ class SymbolicActionResult:
 
 @dropping_empty_sequences()
 def execute_symbolically(
-    evaluator: SymbolicEvaluator, action: n.Action, fields: Fields
+    evaluator: SymbolicEvaluator,
+    action: n.Action,
+    fields: Fields,
+    skipped: Collection[tuple[str, ...]] = (),
 ) -> list[SymbolicActionResult]:
-    """Execute an action symbolically, once for each case of its drawn parameters.
+    """Execute an action symbolically, once for each case of its drawn parameters whose
+    :func:`name_case` is not ``skipped``.
 
     **Errors** Unsupported.
     """
@@ -114,7 +119,7 @@ def execute_symbolically(
         SymbolicEnvironment(names, fields), (), tuple(facts), (), (), tuple(constants)
     )
     found = []
-    executor = _SymbolicExecutor(evaluator, action.name)
+    executor = _SymbolicExecutor(evaluator, action, skipped)
     counts, ends = [len(evaluator.obligations)], []
     for end in executor.execute_body(action.body, start):
         ends.append(end)
@@ -140,6 +145,13 @@ def execute_symbolically(
             )
         )
     return found
+
+
+def name_case(parameters: Collection[Value]) -> tuple[str, ...]:
+    """Return the classes and the timers among a case's parameters. They tell its handler."""
+    classes = (x.sort.name for x in parameters if isinstance(x, RecordValue))
+    timers = (x.name for x in parameters if isinstance(x, Term) and x.op == "member")
+    return (*classes, *(x.rpartition(".")[2] for x in timers))
 
 
 def _fresh_parameter(
@@ -202,8 +214,11 @@ _Step = n.Loop | _BranchTakenInLoop | _LocalAssignment | _BranchAssignments
 
 
 class _SymbolicExecutor:
-    def __init__(self, evaluator: SymbolicEvaluator, action: str) -> None:
-        self.ev, self.action = evaluator, action
+    def __init__(
+        self, evaluator: SymbolicEvaluator, action: n.Action, skipped: Collection[tuple[str, ...]]
+    ) -> None:
+        self.ev, self.action, self.skipped = evaluator, action.name, skipped
+        self.parameters = {x.name for x in action.parameters}
         self.depth = 0  # of the loops that are being executed
         self.eager_attempts: int | None = None  # None outside an eager attempt
         self.refusals: dict[str, None] = {}
@@ -220,6 +235,9 @@ class _SymbolicExecutor:
             for i, s in enumerate(body):
                 if isinstance(s, n.Choose):
                     for drawn in self.fork_on_drawn_parameter(s, run):
+                        given = [x for k, x in drawn.env.names.items() if k in self.parameters]
+                        if name_case(given) in self.skipped:
+                            continue
                         with self.ev.extend_path_condition(drawn.guard[-1]):
                             yield from self.execute_body(body[i + 1 :], drawn)
                     return

@@ -95,8 +95,12 @@ class HandlerCache:
 
     def _hash_case(self, obligation: ProofObligation, case: SymbolicActionResult) -> str:
         assert obligation.action is not None
+        return self.hash_case(obligation.action, case)
+
+    def hash_case(self, action: n.Action, case: SymbolicActionResult) -> str:
+        """Hash all that the formulas of a case depend on."""
         if id(case) not in self._cases:
-            parameters = obligation.action.parameters
+            parameters = action.parameters
             own = self._serialise((parameters, case.label, case.code), parameters)
             self._cases[id(case)] = case, hash_key_parts([self._shared, own])
         return self._cases[id(case)][1]

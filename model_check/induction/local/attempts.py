@@ -41,8 +41,8 @@ class Facts(Enum):
 
 class Attempt(NamedTuple):
     """One query, with these groups of premises. A solver that has lost its way tends to lose it
-    again, so one that ``restarts`` gets a new solver and another seed. One that ``is_coarse`` does not
-    know what a quorum is, unless its goal tests one, and knows of other nodes only their view."""
+    again, so one that ``restarts`` gets a new solver and another seed. One that ``is_coarse`` does
+    not know what a quorum is, unless its goal tests one, and has only the view of other nodes."""
 
     groups: frozenset[Group]
     resources: int
@@ -204,7 +204,9 @@ class Attempts:
         is_coarse = attempt.is_coarse and self._hide_quorums(goal) is goal
         return self._coarse if is_coarse else self._exact
 
-    def _choose_form(self, premise: Premise, goal: str, attempt: Attempt) -> tuple[str, Term] | None:
+    def _choose_form(
+        self, premise: Premise, goal: str, attempt: Attempt
+    ) -> tuple[str, Term] | None:
         """Return the name and the formula that a query gets of a premise, if any."""
         facts, is_of_others = attempt.facts, premise.group is Group.ALL_NODES
         if attempt.is_coarse and is_of_others and premise.fact not in ("", MIRROR):

@@ -28,7 +28,7 @@ from ....spec.lang.nodes.life_cycle import is_users
 from ...backends.fol import terms as t
 from ...backends.fol import values as v
 from ...backends.fol.environment import Fields, SymbolicEnvironment
-from ...backends.fol.execute import SymbolicActionResult
+from ...backends.fol.execute import SymbolicActionResult, name_case
 from ...backends.fol.named_sets import tag
 from ...backends.fol.terms import Function, Term
 from ...ir import nodes as n
@@ -257,7 +257,8 @@ class Obligations:
             if not cases and self._encoder.queries(errors, ()):  # only a case has a context
                 raise Unsupported(f"its action `{action.name}` has no step, but may raise an error")
             for case in cases:
-                names[name := _name_case(action, case)] += 1
+                name = " ".join([action.name, *name_case(case.parameters.values())])
+                names[name] += 1
                 name += f" ({names[name]})" * (names[name] > 1)
                 yield from self._list_of_case(name, action, case)
         yield from self._list_of_others()
@@ -408,16 +409,6 @@ class Obligations:
 
 def _state_defined(case: SymbolicActionResult) -> Term:
     return t.conjunction(x for x, _ in case.defined)
-
-
-def _name_case(action: n.Action, case: SymbolicActionResult) -> str:
-    drawn = (x.sort.name for x in case.parameters.values() if isinstance(x, v.RecordValue))
-    timers = (
-        x.name.rpartition(".")[2]
-        for x in case.parameters.values()
-        if isinstance(x, Term) and x.op == "member"
-    )
-    return " ".join([action.name, *drawn, *timers])
 
 
 def _entry(of: v.Value, key: Term) -> v.Value:

@@ -18,6 +18,7 @@ from ...backends.fol import terms as t
 from ...backends.fol import values as v
 from ...backends.fol.environment import Fields, SymbolicEnvironment
 from ...backends.fol.named_sets import tag
+from ...backends.fol.smtlib import sorts_in
 from ...backends.fol.terms import Term
 from ...ir.sorts import SetSort, TupleSort, record_alternatives
 from ..obligations.proof_obligations import VerificationConditions, read_inlined_protocol_ir
@@ -113,6 +114,12 @@ class LocalSubject:
             x: any(sorts.intersection(f.domain) for f in t.function_symbols_in(x))
             for x in self.encoder.assumptions
         }
+
+    @property
+    def has_abstract_quorums(self) -> bool:
+        """Whether its methods of quorums read a sort of quorums, as those of plain Raft do."""
+        laws = (x for some in self.machine.in_state.values() for x in some)
+        return any(sorts_in(x) & self.encoder.signature.subsets for x in laws)
 
     def list_common(self) -> Iterator[Term]:
         """Yield what every query assumes."""

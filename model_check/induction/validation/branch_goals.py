@@ -10,7 +10,7 @@ what to test. There every condition counts, and each loop must also get several 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import cache
 from typing import NamedTuple
 
@@ -78,12 +78,20 @@ class BranchRecorder(SymbolicEvaluator):
     def shares_loops(self) -> bool:
         return True
 
-    def list_cases(self, action: n.Action, before: dict[str, v.Value]) -> Iterator[Case]:
-        """**Errors** Unsupported."""
+    def list_cases(
+        self,
+        action: n.Action,
+        before: dict[str, v.Value],
+        skipped: Collection[tuple[str, ...]] = (),
+    ) -> Iterator[Case]:
+        """Yield the cases whose names are not ``skipped``. **Errors** Unsupported."""
+        if () in skipped:
+            return
         self._find_branches(action)
         self.collecting, self.obligations = True, []
         try:
-            executions, found = execute_symbolically(self, action, before), self.obligations
+            executions = execute_symbolically(self, action, before, skipped)
+            found = self.obligations
         finally:
             self.collecting, self.obligations = False, []
         drawn = [{f for x in y.constants for f in t.function_symbols_in(x)} for y in executions]

@@ -36,6 +36,7 @@ from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import BY_DEPTH
 from .branch_goals import Branch, BranchRecorder, Case, Goal
 from .branch_world import BranchWorld, describe_first_round
+from .compared_cases import CaseCoverage, CaseName, ComparedCases, name_of
 from .earlier_comparisons import hash_files, model_source_files, validator_source_files
 from .finite_structure import Assignment, FormulaNotEvaluableError, InconsistentEncoding
 from .formulas import FormulaValidator
@@ -44,7 +45,7 @@ from .nearby_steps import NearbySteps, Step
 from .recorded_steps import read_instance, read_step, write_step
 from .state_encoding import StateEncoding
 
-__all__ = ["BranchCoverage", "compare_every_branch"]
+__all__ = ["BranchCoverage", "compare_changed_branches", "compare_every_branch"]
 
 RESOURCES = 300_000
 """The solver's limit for one goal, in Z3's resource units."""
@@ -113,6 +114,23 @@ def compare_every_branch(
         steps = (write_step(x.instance.codec, x.action, x.step) for x in search.proposed)
         keep({f"{i:03}": x for i, x in enumerate(steps)})
     return found
+
+
+def compare_changed_branches(encoder: QueryEncoder, *, cache: bool) -> BranchCoverage:
+    """Compare only the handlers that have changed since the last time, and return the coverage of
+    all. **Errors** Disagreement."""
+    earlier = ComparedCases(encoder, enabled=cache)
+    search = _BranchSearch(encoder.conditions, [encoder], 0, ())
+    missed = search.run(earlier.known).missed
+    compared = search.list_compared()
+    found = {
+        name: CaseCoverage(*((*(x for x in some if x in own),) for some in (compared, missed)))
+        for name, own in search.branches.items()
+    }
+    earlier.save(found)
+    compared |= {x: None for case in earlier.known.values() for x in case.compared}
+    missed += (*(x for case in earlier.known.values() for x in case.missed),)
+    return BranchCoverage(len(compared), (*{x: None for x in missed if x not in compared},))
 
 
 class _Instance:
@@ -193,6 +211,8 @@ class _BranchSearch:
         self._recorded = recorded
         self.proposed: list[_Found] = []
         """The steps of the solver or the record that enter a branch, before any variation."""
+        self.branches: dict[CaseName, set[Branch]] = {}
+        """Those of each case."""
         self._conditions, self._encoders = conditions, encoders
         self._rng, self._failures, self._found = random.Random(seed), 0, list[_Found]()
         self._own = QueryEncoder(conditions, BY_DEPTH, BranchRecorder).with_other_hints(MODELS)
@@ -203,13 +223,18 @@ class _BranchSearch:
         self._refuted: dict[Goal, list[Term]] = {}
         """The goals that a small world cannot meet, with the definedness conditions assumed."""
 
-    def run(self) -> BranchCoverage:
+    def run(self, skipped: Collection[CaseName] = ()) -> BranchCoverage:
         recorder, before = self._own.evaluator, dict(self._own.before)
         assert isinstance(recorder, BranchRecorder)
-        cases = [(x, [*recorder.list_cases(x, before)]) for x in self._conditions.spec.actions]
+        cases = [
+            (x, [*recorder.list_cases(x, before, [y for name, y in skipped if name == x.name])])
+            for x in self._conditions.spec.actions
+        ]
         copies: dict[Key, list[tuple[Case, Goal]]] = {}
-        for case in (x for _, own in cases for x in own):
+        for action, case in ((x, y) for x, own in cases for y in own):
+            of_case = self.branches.setdefault(name_of(action, case.execution), set())
             for goal in case.goals:
+                of_case.add(goal.branch)
                 self._wanted[goal[:2]] = STEPS_PER_REWRITTEN_GOAL if goal.is_rewritten else 1
                 copies.setdefault(goal[:2], []).append((case, goal))
         first, *larger = self._list_worlds()
@@ -225,9 +250,12 @@ class _BranchSearch:
                 )
                 self._search_world(action, [*refuted], bounds)
         self._search_nearby()
-        compared = {x for x, _ in self._compared}
+        compared = self.list_compared()
         missed = {x: None for x, _ in self._wanted if x not in compared}
         return BranchCoverage(len(compared), (*missed,))
+
+    def list_compared(self) -> dict[Branch, None]:
+        return {x: None for x, _ in self._compared}
 
     def _list_worlds(self) -> list[Bounds]:
         """A branch may need more nodes than the models have, or a number of its own text."""

@@ -7,7 +7,7 @@ from dataclasses import field
 from typing import Any, NamedTuple
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.errors import Span, SpecError, Unsupported
 from ....spec.lang.model import Model
 from ...answers.counterexample import Behaviour
 from ...answers.verdict import ExitCode
@@ -96,6 +96,8 @@ class InferenceResult:
     """Whether the search has tried the lemmas that are likely, so that more time will not help."""
     log: LogReport | None = None
     local: LocalReport | None = None
+    forgotten_loops: Collection[Span] = ()
+    """The loops without a formula or an invariant, if a stage has looked for them."""
     other_argument: str = ""
     """Why the theorem of replicated logs was not applied to node code."""
     timed_out: bool = False

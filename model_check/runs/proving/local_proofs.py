@@ -39,7 +39,7 @@ from ...induction.vacuity_witnesses import (
     find_non_vacuity_witnesses,
     three_node_instances,
 )
-from ...induction.validation.branches import compare_every_branch
+from ...induction.validation.branches import compare_changed_branches
 from ...induction.validation.instances import ValidationSummary, validate_proof
 from ...ir import nodes as n
 from ...ir import walk
@@ -185,7 +185,7 @@ class LocalProof:
         else:
             found, validated = find_non_vacuity_witnesses(conditions), ValidationSummary()
             if not (found.broken or found.false):
-                branches = compare_every_branch(conditions, [encoder], cache=self._cache)
+                branches = compare_changed_branches(encoder, cache=self._cache)
                 validated = validate_proof(conditions, lambda _: encoder, [STYLE], found, 0)
                 validated = validated._replace(branches=branches)
                 earlier.write(found, [STYLE], validated, None)

@@ -26,8 +26,7 @@ from ...induction.local.obligations import (
 from ...induction.local.prover import Failure
 from ...induction.local.runs import Step
 from ...induction.replicated_log.blame import find_handler_of_node
-from ...ir import nodes as n
-from ...ir import walk
+from ...induction.validation.compared_cases import list_executed_lines
 from .inference_result import LocalReport
 from .local_proofs import LocalProof
 
@@ -149,21 +148,13 @@ def _list_methods(proof: LocalProof, context: Context) -> Iterator[str]:
     methods = (x for cls in proof.node.__mro__ if is_users(cls) for x in vars(cls).values())
     codes = [x.__code__ for x in methods if inspect.isfunction(x)]
     owners = {(x.co_filename, line): x for x in codes for _, _, line in x.co_lines()}
-    executed = (x for parts in (context.case.code if context.case else ()) for x in parts[:1])  # type: ignore[index]  # each is a tuple
-    nodes = (y for x in executed for y in _list_nodes(x))
-    lines = {owners[key]: key for x in nodes if (key := (x.span.file, x.span.line)) in owners}
+    executed = list_executed_lines(context.case) if context.case else {}
+    lines = {owners[x]: x for x in executed if x in owners}
     for code, (file, line) in lines.items():
         yield f"{code.co_name} ({shown_path(file)}:{line})"
     action, _, detail = context.name.partition(",")[0].partition(" ")
     if not lines and (found := find_handler_of_node(proof.node, action, detail)):
         yield f"{found[0]} ({found[1]})"
-
-
-def _list_nodes(executed: Any) -> Iterator[Any]:
-    if isinstance(executed, n.Expr):
-        yield from walk.subexpressions(executed)
-    else:
-        yield from (*walk.statements_in((executed,)), *walk.subexpressions((executed,)))
 
 
 def _show_step(step: Step) -> Iterator[str]:

@@ -61,7 +61,9 @@ def format_open_obligations(
     is_open = answer.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED)
     # To find the loops takes the formula of every step, which a stopped proof may not have reached.
     is_stopped = answer.timed_out or answer.code is ExitCode.INTERRUPTED
-    if is_open and is_cluster(p.conditions.proof.of) and (answer.inference or not is_stopped):
+    if is_open and answer.inference and not p.results:
+        yield from (f"  {describe_forgotten_loop(x)}" for x in answer.inference.forgotten_loops)
+    elif is_open and is_cluster(p.conditions.proof.of) and (answer.inference or not is_stopped):
         encoder = QueryEncoder(p.conditions, default_encoding(p.conditions))
         yield from (f"  {describe_forgotten_loop(x)}" for x in list_forgotten_loops(encoder))
     if (log := answer.inference and answer.inference.log) and log.failure:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
-from ....spec.lang.errors import SOURCE_MAPS, Unsupported
+from ....spec.lang.errors import SOURCE_MAPS, Span, Unsupported
 from ....spec.lang.lemmas import lemmas_of
 from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.nodes.life_cycle import is_users
@@ -136,6 +136,7 @@ class ProofSubject:
         self.stopped: ProofResult | None = None
         """What the prover had done of a whole draft, if it was stopped in one."""
         self._encoder: QueryEncoder | None = None
+        self._loops: dict[Span, n.Loop] = {}
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
         self.local: LocalReport | None = None
@@ -200,7 +201,8 @@ class ProofSubject:
 
     def forgotten_loops(self) -> list[n.Loop]:
         """Return the loops that have neither a formula nor an invariant."""
-        return [*list_forgotten_loops(self._encode_given()).values()]
+        self._loops = list_forgotten_loops(self._encode_given())
+        return [*self._loops.values()]
 
     def obligations_without_first_order_form(self) -> list[str]:
         """Return the obligations that no lemma can help with, so that none is searched for."""
@@ -313,4 +315,5 @@ class ProofSubject:
             reason=reason,
             refuted=self.refuted,
             unpreserved=self.unpreserved,
+            forgotten_loops=(*self._loops,),
         )

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.life_cycle import is_users
 from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
@@ -16,12 +18,15 @@ from ..proving.local_proofs import LocalProof
 from ..proving.local_report import describe_failure, describe_proof
 from ..proving.proof_settings import select_goals
 from ..proving.proof_subject import ProofSubject
+from ..proving.refutation import Refuter
 from .majorities import assume_majorities
 
 HARMLESS = (
     "  no sampled run goes on from there to a violation, so the variant may need other facts, or "
     "be safe for a reason outside the rules"
 )
+
+NO_BUG = "the rules do not prove it, and a short search has found no bug; `check` searches longer"
 
 
 def run(subject: ProofSubject, _: Turn) -> Outcome:
@@ -40,9 +45,24 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
         )
     subject.status.notice = notice
     with_lemmas = start.with_lemmas_of_base()
+    if subject.local and not subject.local.is_quiet:
+        refuter, is_last = subject.refuter, _has_feature_without_lemmas(with_lemmas)
+        turns = Refuter.LAST_TURNS if is_last else 1
+        if violation := refuter.continue_swarm_search(turns):
+            return subject.refute(violation)
+        if is_last and (violation := refuter.check_models_briefly()):
+            return subject.refute(violation)
+        if is_last:
+            return subject.conclude(subject.build_incomplete_result(NO_BUG))
     proof = select_goals(with_lemmas.proof, [*(start.proof.goals or ())])
     subject.begin_with(replace(with_lemmas, proof=proof, may_drop_lemmas=start.may_drop_lemmas))
     return Open("a handler may break a rule of the machine")
+
+
+def _has_feature_without_lemmas(start: StartingProof) -> bool:
+    """The later stages would spend all the time on such a class, and prove nothing."""
+    known = roles_of(start.inherited.of)[0].__mro__ if start.inherited else None
+    return bool(known) and not all(map(is_users, {*roles_of(start.proof.of)[0].__mro__} - {*known}))
 
 
 def _attempt(subject: ProofSubject) -> Outcome | None:
@@ -51,7 +71,8 @@ def _attempt(subject: ProofSubject) -> Outcome | None:
         raise Unsupported("it has no model")
     proof = _begin(subject, start, subject.given.conditions)
     is_proved = proof.prove(subject.status.report)
-    if proof.result.failure and (narrower := assume_majorities(subject)):
+    may_count = proof.result.failure and proof.subject.has_abstract_quorums
+    if may_count and (narrower := assume_majorities(subject)):
         start, proof = narrower, _begin(subject, narrower, generate_obligations(narrower.proof))
         is_proved = proof.prove(subject.status.report)
     if not is_proved:

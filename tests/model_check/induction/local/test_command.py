@@ -5,11 +5,14 @@ import re
 
 import pytest
 
+from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.induction.local.solver import Solver
+from ballotproof.model_check.induction.validation import branches
 from ballotproof.model_check.runs.proving.refutation import Refuter
+from ballotproof.spec.lang.reflection_cache import caching_reflection
 
 from ....docs.command import run_here
-from .attempts import COMMIT_RULES, attempt, write
+from .attempts import COMMIT_RULES, attempt, begin, write
 
 NOTICE = """
 @record
@@ -98,6 +101,50 @@ def test_the_cache_spares_the_solver_and_hides_no_edit(tmp_path_factory, monkeyp
     assert cold > 0
     assert prove("self.commit_index") == (True, 0)
     assert not prove("len(self.log)")[0]
+
+
+def compare_branches(file, index, *, cache=True):
+    write(file.parent, SAVED.replace("INDEX", index))
+    with caching_reflection():
+        return branches.compare_changed_branches(begin(file).subject.encoder, cache=cache)
+
+
+@pytest.mark.critical
+@pytest.mark.slow
+def test_only_edited_handlers_are_compared_again_and_the_result_is_the_same(tmp_path, monkeypatch):
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
+    file, labels, run = write(tmp_path, ""), [], branches._BranchSearch.run
+
+    def note_labels(search, skipped):
+        found = run(search, skipped)
+        labels.append({x for action, name in search.branches for x in (action, *name)})
+        return found
+
+    monkeypatch.setattr(branches._BranchSearch, "run", note_labels)
+    rare = "self.commit_index if len(Id) < 50 else 0"
+    first = compare_branches(file, rare)
+    assert len(first.missed) == 1
+    assert compare_branches(file, rare) == first
+    assert "RequestVote" in labels[0]
+    assert not labels[1]
+    compare_branches(file, f"({rare})")  # the same statements from another text
+    assert "AppendEntries" in labels[2]
+    assert "RequestVote" not in labels[2]
+    edited = "self.commit_index if index > 1 else 0"
+    assert compare_branches(file, edited) == compare_branches(file, edited, cache=False)
+
+
+@pytest.mark.slow
+def test_a_feature_that_the_rules_do_not_prove_ends_after_a_search(tmp_path, monkeypatch):
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 1)
+    monkeypatch.setattr(Refuter, "check_models_briefly", lambda _: None)
+    safe = SAVED.replace("(Raft)", "(Transfer)").replace("INDEX", "self.commit_index + 1")
+    safe = safe.replace("min(self.saved, len(self.log))", "self.saved - 1")
+    file = write(tmp_path, f"from ballotproof.spec.nodes.features import Transfer\n{safe}")
+    code, said = run_here(["prove", file.name], tmp_path)
+    assert code == ExitCode.INCONCLUSIVE, said
+    assert "a restart may raise an error" in said
+    assert "a short search has found no bug" in " ".join(said.split())
 
 
 @pytest.mark.slow
