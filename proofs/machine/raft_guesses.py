@@ -82,8 +82,9 @@ def ends_chosen_prefix(h: History, node: Server) -> bool:
 
 @fact
 def ends_led_prefix(h: History, node: Server) -> bool:
-    u = node.current_term
-    return node.x <= h.led_length(u) and h.follows(node.me, u, node.x)
+    return node.x <= h.led_length(node.current_term) and h.follows(
+        node.me, node.current_term, node.x
+    )
 
 
 @fact
@@ -165,8 +166,9 @@ def are_in_leaders_log(h: History, node: Server) -> bool:
 
 @fact
 def have_voted(h: History, node: Server) -> bool:
-    u, me = node.current_term, node.me
-    return node.role != Role.CANDIDATE or all(h.voted(s, u, me, h.end(me)) for s in node.servers)
+    return node.role != Role.CANDIDATE or all(
+        h.voted(s, node.current_term, node.me, h.end(node.me)) for s in node.servers
+    )
 
 
 @fact
@@ -282,6 +284,11 @@ def is_entry_of_leader(h: History, sender: Id, to: Id, m: Message) -> bool:
 
 
 @fact
+def is_entry(h: History, sender: Id, to: Id, m: Message) -> bool:
+    return m.x <= 0 or h.is_led_end(m.y, m.x, m.y)
+
+
+@fact
 def is_end_of_follower(h: History, sender: Id, to: Id, m: Message) -> bool:
     is_final = h.elected(m.term) and (m.y < m.term or m.x <= h.led_length(m.term))
     return is_final and (not h.leader_has(m.term, m.x - 1, m.y) or h.has_acked(sender, m.term, m.x))
@@ -305,6 +312,11 @@ def follows_index(h: History, sender: Id, to: Id, m: Message) -> bool:
 @fact
 def follow_index(h: History, sender: Id, to: Id, m: Message) -> bool:
     return m.x >= 0 and h.are_led(m.term, m.x, m.entries)
+
+
+@fact
+def are_whole_log(h: History, sender: Id, to: Id, m: Message) -> bool:
+    return len(m.entries) >= h.start(m.term) and h.are_led(m.term, 0, m.entries)
 
 
 @fact

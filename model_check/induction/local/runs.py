@@ -42,45 +42,45 @@ class Step(NamedTuple):
     before: Any
     after: Any
     state: State
+    snapshot: Snapshot  # of the cluster after it
 
 
 class Sampler:
     """Draws runs of one instance. **Errors** SpecError if its code raises an error."""
 
     def __init__(self, model: Model, machine: type[State], view: type[View], ids: Any) -> None:
-        self._execution = Execution(replace(model, restarts=0, lengths=None, integers=None))
+        self.execution = Execution(replace(model, restarts=0, lengths=None, integers=None))
         self.model = model
         self._machine, self._view, self._ids = machine, view, ids
-        self._rng = random.Random(0)
+        self._rng, self._rules = random.Random(0), members_of(machine, Kind.RULE)
         self.steps = 0
 
     def find_violations(self, facts: Sequence[Fact], runs: int) -> dict[str, Step]:
         """Return the first step after which each rule or fact is false, if there is one."""
         found: dict[str, Step] = {}
-        rules = members_of(self._machine, Kind.RULE)
-        with self._execution.universe:
+        with self.execution.universe:
             for _ in range(runs):
-                steps = [*self._draw_run()]
+                steps = [*self.draw_run()]
                 self.steps += len(steps)
                 for step in steps:
                     is_last = step is steps[-1]
                     left = [x for x in facts if x.name not in found]
                     found |= {
                         x: step
-                        for x in self._list_false(step, left, is_last=is_last)
+                        for x in self.list_false(step, left, is_last=is_last)
                         if x not in found
                     }
-                    if broken := [
-                        k
-                        for k, x in rules.items()
-                        if _has_acted(step) and not _holds(x, step.state)
-                    ]:
+                    if broken := self.list_broken(step):
                         return found | {broken[0]: step}  # the history means nothing from here on
                 if steps and not _holds(steps[-1].state.are_quorums_sound):  # type: ignore[attr-defined]  # each machine has it
                     return found | {QUORUMS: steps[-1]}
         return found
 
-    def _list_false(self, step: Step, facts: Sequence[Fact], *, is_last: bool) -> Iterator[str]:
+    def list_broken(self, step: Step) -> list[str]:
+        """Return the rules that a step breaks."""
+        return [k for k, x in self._rules.items() if _has_acted(step) and not _holds(x, step.state)]
+
+    def list_false(self, step: Step, facts: Sequence[Fact], *, is_last: bool) -> Iterator[str]:
         """Test what the step has changed, and at the end of a run everything."""
         state, cluster = step.state, step.after
         changed = [
@@ -98,51 +98,58 @@ class Sampler:
             if not all(_holds(fact.function, state, *x) for x in cases):
                 yield fact.name
 
-    def _draw_run(self) -> Iterator[Step]:
-        execution, rng, servers = self._execution, self._rng, [*self._ids]
+    def draw_run(self) -> Iterator[Step]:
+        execution, rng, servers = self.execution, self._rng, [*self._ids]
         snapshot = next(iter(execution.initial()))
         cluster: Any = thaw_fields(execution.thaw(snapshot))
-        run: list[State] = []
-        state = self._machine(run, self._view(None, cluster.nodes[servers[0]]), servers[0])
+        state = self._machine([], self._view(None, cluster.nodes[servers[0]]), servers[0])
         names = [*execution.actions]
         weights = [WEIGHTS.get(x, WEIGHTS["request"]) for x in names]
         waiting, delivered, cut_off = list[Any](), list[Any](), None
-        trail: tuple[tuple[str, tuple[Any, ...]], ...] = ()
+        step = Step((), "", {}, cluster, cluster, state, snapshot)
         for name in rng.choices(names, weights, k=STEPS * 10):
             if rng.random() < PARTITION / 4:
                 cut_off = rng.choice([None, *servers])
-            method, arguments = (
-                execution.actions[name],
-                self._draw_arguments(name, snapshot, waiting, delivered),
-            )
+            arguments = self._draw_arguments(name, step.snapshot, waiting, delivered)
             if arguments is None or (name == "receive" and cut_off in arguments[:2]):
                 continue
-            if (after := self._take(snapshot, name, arguments)) is None:
+            if (after := self.take(step.snapshot, name, arguments)) is None:
                 continue
-            given = dict(zip(parameter_names(method), arguments, strict=False))
-            snapshot, before, cluster = after, cluster, thaw_fields(execution.thaw(after))
-            if (node := given.get("node")) in servers:
-                request = given.get("request") if name == "request" else None
-                state = self._machine(
-                    run, self._view(state, cluster.nodes[node], cluster, request), node
-                )
-            trail += ((name, arguments),)
-            yield (step := Step(trail, name, given, before, cluster, state))
+            yield (step := self.observe(self.describe_step(step, name, arguments, after)))
             waiting += (x for x in _list_new(step, "sent") if rng.random() > LOSS)
-            if len(trail) == STEPS:
+            if len(step.trail) == STEPS:
                 return
 
-    def _take(self, snapshot: Snapshot, name: str, arguments: tuple[Any, ...]) -> Snapshot | None:
+    def describe_step(
+        self, last: Step, name: str, arguments: tuple[Any, ...], snapshot: Snapshot
+    ) -> Step:
+        """Return the step after the ``last``, with the machine as it was."""
+        given = dict(zip(parameter_names(self.execution.actions[name]), arguments, strict=False))
+        trail, cluster = (
+            (*last.trail, (name, arguments)),
+            thaw_fields(self.execution.thaw(snapshot)),
+        )
+        return Step(trail, name, given, last.after, cluster, last.state, snapshot)
+
+    def observe(self, step: Step) -> Step:
+        """Let the machine take the step too, if it is one of a node."""
+        if (node := step.arguments.get("node")) not in [*self._ids]:
+            return step
+        request = step.arguments.get("request") if step.action == "request" else None
+        view = self._view(step.state, step.after.nodes[node], step.after, request)
+        return step._replace(state=self._machine(step.state.run, view, node))
+
+    def take(self, snapshot: Snapshot, name: str, arguments: tuple[Any, ...]) -> Snapshot | None:
         if name != "restart":
-            return self._execution.take(snapshot, name, arguments)
-        steps = self._execution.steps_of(name, snapshot)
+            return self.execution.take(snapshot, name, arguments)
+        steps = self.execution.steps_of(name, snapshot)
         return next((x.state for x in steps if x.arguments == arguments), None)
 
     def _draw_arguments(
         self, name: str, snapshot: Snapshot, waiting: list[Any], delivered: list[Any]
     ) -> tuple[Any, ...] | None:
         """To list all steps would take too long, so messages are drawn here."""
-        execution, rng = self._execution, self._rng
+        execution, rng = self.execution, self._rng
         method = execution.actions[name]
         if name == "receive" and len(parameter_names(method)) == 3:
             if waiting and rng.random() > REPEAT:

@@ -13,6 +13,7 @@ from ....spec.lang.errors import shown_path
 from ....spec.lang.nodes.life_cycle import is_users
 from ...answers.phrases import join_names
 from ...answers.value_formatting import render
+from ...induction.local.examples import find_example
 from ...induction.local.facts import Fact
 from ...induction.local.obligations import (
     ANY_STATE,
@@ -157,9 +158,10 @@ def _list_methods(proof: LocalProof, context: Context) -> Iterator[str]:
         yield f"{found[0]} ({found[1]})"
 
 
-def _show_step(step: Step) -> Iterator[str]:
+def _show_step(step: Step, lead: str = "") -> Iterator[str]:
     given = ", ".join(render(x) for x in step.arguments.values())
-    yield f"  it does in step {len(step.trail)} of a sampled run, {step.action}({given}):"
+    where = lead or f"it does in step {len(step.trail)} of a sampled run,"
+    yield f"  {where} {step.action}({given}):"
     if (node := step.arguments.get("node")) is None:
         return
     old, new = (x.nodes[node] for x in (step.before, step.after))
@@ -188,6 +190,11 @@ def _list_known(proof: LocalProof, failure: Failure) -> Iterator[str]:
         )
         return
     yield "  no sampled run does so, so a fact may be missing"
+    assumed = {*proof.result.alive, *(x.name for x in proof.written), failure.goal}
+    facts = [x for k, x in proof.facts.items() if k in assumed and k not in proof.violations]
+    if example := find_example(proof.sampler, failure.context.name, failure.goal, facts):
+        value = f"{example.field} = {render(example.value)}"
+        yield from _show_step(example.step, f"it does if {value}, which no fact excludes, in")
     received = failure.context.name.partition(",")[0].removeprefix("receive ")
     for cls in (proof.subject.messages.get(received), proof.node):
         if cls is not None and is_users(cls):

@@ -6,6 +6,9 @@ import re
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.induction.local.examples import find_example
+from ballotproof.model_check.induction.local.facts import Fact, Subject
+from ballotproof.model_check.induction.local.obligations import DEFINED
 from ballotproof.model_check.induction.local.solver import Solver
 from ballotproof.model_check.induction.validation import branches
 from ballotproof.model_check.runs.proving.refutation import Refuter
@@ -179,3 +182,18 @@ def test_other_seeds_are_tried(tmp_path):
     code, said = run_here(["prove", file.name, "--seeds", "1", "--details"], tmp_path)
     assert (code, "each handler obeys the rules" in said) == (0, True), said
     assert re.search(r"with 1 other seeds: (\d+) of \1 obligations", said)
+
+
+@pytest.mark.slow
+def test_a_missing_fact_is_shown_by_a_value_that_only_it_excludes(tmp_path):
+    text = SAVED.replace("INDEX", "self.commit_index + 1").replace("int] = 0", "int] = 1")
+    text = text.replace("min(self.saved, len(self.log))", "self.saved - 1")
+    is_proved, proof = attempt(write(tmp_path, text))
+    assert not is_proved
+    alive = [x for name, x in proof.facts.items() if name in proof.result.alive]
+    found = find_example(proof.sampler, "restart, for errors", DEFINED, alive)
+    node = found.step.before.nodes[found.step.arguments["node"]]
+    assert (found.field, found.value) == ("saved", node.saved)
+    assert node.saved - 1 > len(node.log)
+    in_log = Fact(lambda _, x: x.saved - 1 <= len(x.log), Subject.NODE, proof.node)
+    assert find_example(proof.sampler, "restart, for errors", DEFINED, [*alive, in_log]) is None

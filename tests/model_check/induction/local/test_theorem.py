@@ -52,9 +52,9 @@ def test_the_lemmas_hold_in_plain_python_after_runs_of_raft(sample):
     sampler = Sampler(model, MACHINE.theorem, MACHINE.view, Id)
     lemmas = [k for k, x in lemmas_of(MACHINE.theorem).items() if x.method is not Method.STEP]
     committed = 0
-    with sampler._execution.universe:
+    with sampler.execution.universe:
         for _ in range(3 if sample else 5):
-            *_, last = sampler._draw_run()
+            *_, last = sampler.draw_run()
             committed += last.state.total()
             for name in lemmas:
                 lemma = getattr(last.state, name)
