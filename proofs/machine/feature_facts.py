@@ -9,7 +9,7 @@ Pre-vote, check-quorum, transfer and joint consensus need no fact.
 
 from __future__ import annotations
 
-from ...spec.machine.language import fact, implies
+from ...spec.machine.language import fact, implies, on
 from ...spec.machine.raft import History
 from ...spec.nodes.features.async_apply import AsyncApply
 from ...spec.nodes.features.async_disk import AsyncDisk
@@ -311,4 +311,5 @@ def leases_are_kept(h: History, cluster: LeaseReadsCluster) -> bool:
         )
         for leader in Id
         for grantor, until in cluster.nodes[leader].granted.items()
+        if on(grantor in cluster.nodes[leader].granted)
     )

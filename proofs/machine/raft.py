@@ -149,8 +149,7 @@ class Reads(Commits):
 
     @consequence(
         "voters_defected successor last_commit led_created commits_rise current_logs_meet "
-        "last_changes leaders_complete commits_precede elected_by_quorum led_terms quorums",
-        is_given=True,
+        "last_changes leaders_complete commits_precede elected_by_quorum led_terms quorums"
     )
     def leases_complete(self) -> bool:
         return all(
@@ -263,10 +262,11 @@ class RaftTheorem(Calls):
     HIDDEN = "fork"
     """Node code never needs the definitions of these."""
     RARE = (
-        "log_created log_terms_rise led_terms_rise logs_leave_chosen_once "
-        "leaders_leave_chosen_once own_lease"
+        "log_created log_terms_rise led_terms_rise logs_leave_chosen_once leaders_leave_chosen_once"
     )
     """Node code gets these lemmas only in a last attempt, since they have many instances."""
+    OF_LEASES = "own_lease"
+    """Likewise, in an attempt of their own."""
     NOT_GIVEN = "follower_copies configurations_take_turns"
     """These rules would only slow down the proofs of facts."""
 

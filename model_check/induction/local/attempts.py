@@ -58,27 +58,39 @@ class Attempt(NamedTuple):
         return Limits(self.resources, self.resources // share, self.depth)
 
 
-def _list_usual_attempts(base: frozenset[Group], *wider: frozenset[Group]) -> list[Attempt]:
+def _list_usual_attempts(
+    base: frozenset[Group], early: Sequence[Attempt], *wider: Attempt
+) -> list[Attempt]:
     return [
         Attempt(base, BRIEF, Facts.USED, is_coarse=True),
+        *early,
         Attempt(base, LONG, Facts.SIMPLE),
         Attempt(base | TERMS, SHORT, Facts.SIMPLE),
         Attempt(base, SHORT),
         Attempt(base, LONG, Facts.SIMPLE, restarts=True),
-        *(Attempt(x, LONG) for x in wider),
-        Attempt(wider[-1], SHORT, depth=LAST_DEPTH, restarts=True),
+        Attempt(CLUSTER | {Group.LEASES}, LONG, Facts.SIMPLE, restarts=True),
+        *wider,
+        Attempt(wider[-1].groups, SHORT, depth=LAST_DEPTH, restarts=True),
     ]
 
 
 OF_GUESS = [Attempt(OWN, BRIEF), Attempt(MORE | {Group.RARE}, SHORT)]
 """Most guesses are false, so a failure must be quick."""
-OF_NODE = _list_usual_attempts(OWN, MORE, MORE | CLUSTER | {Group.RARE})
-OF_CLUSTER = _list_usual_attempts(
-    CLUSTER, CLUSTER | MORE, MESSAGES, NODES, MESSAGES | NODES | MORE | {Group.RARE}
+OF_NODE = _list_usual_attempts(
+    OWN,
+    (),
+    Attempt(MORE, LONG),
+    Attempt(MORE | CLUSTER | {Group.RARE}, LONG),
 )
-OF_CLUSTER[1:1] = [
-    Attempt(x, SHORT, Facts.SIMPLE, is_coarse=True) for x in (MESSAGES, MESSAGES | NODES)
-]
+OF_CLUSTER = _list_usual_attempts(
+    CLUSTER,
+    [
+        Attempt(MESSAGES, SHORT, Facts.SIMPLE, is_coarse=True),
+        Attempt(MESSAGES | NODES, LONG, Facts.SIMPLE, is_coarse=True),
+    ],
+    *(Attempt(x, LONG) for x in (CLUSTER | MORE, MESSAGES, NODES)),
+    Attempt(MESSAGES | NODES | MORE | {Group.RARE}, LONG),
+)
 OF_QUORUMS = [Attempt(frozenset({Group.QUORUMS}), LONG, depth=x) for x in (DEPTH, LAST_DEPTH)]
 IN_ANY_STATE = [
     *(Attempt(x, LONG) for x in (CLUSTER, MESSAGES, MESSAGES | NODES)),

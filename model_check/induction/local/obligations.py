@@ -57,6 +57,7 @@ class Group(Enum):
     COUNTS = auto()  # the laws of sizes, which make a new element for each pair of sets
     MORE_TERMS = auto()
     RARE = auto()
+    LEASES = auto()
     QUORUMS = auto()
 
 
@@ -232,6 +233,7 @@ class Obligations:
             small = sets.state_small_sets
             rare = partial(theorem.state_rare, a, s)
             yield Premise(Group.RARE, "", lambda: t.conjunction((rare(), small())))
+            yield Premise(Group.LEASES, "", partial(theorem.state_rare, a, s, "OF_LEASES"))
         yield Premise(Group.QUORUMS, "", self.subject.state_laws_of_quorums)
 
     def _list_goals(

@@ -78,9 +78,10 @@ class Theorem:
         for name in self._cls.ABOUT_OTHERS.split():
             yield self.state_lemma(name, self.machine.step, server)
 
-    def state_rare(self, state: MachineState, server: Term) -> Term:
-        """Return the lemmas for a last attempt."""
-        return t.conjunction(self.state_lemma(x, state, server) for x in self._cls.RARE.split())
+    def state_rare(self, state: MachineState, server: Term, listed_in: str = "RARE") -> Term:
+        """Return the lemmas for a last attempt, which the class has ``listed_in`` an attribute."""
+        names = getattr(self._cls, listed_in, "").split()
+        return t.conjunction(self.state_lemma(x, state, server) for x in names)
 
     def is_hidden(self, f: Function) -> bool:
         return self.machine.names.get(f) in self._cls.HIDDEN.split()
