@@ -23,7 +23,8 @@ class RecoveryGoal(NamedTuple):
     ``promises`` are functions of a :class:`~.trial.Trial`; ``check`` adds those of the node class.
     ``may_return(node, id)`` says whether a removed voter is a learner, and so must catch up.
     ``check`` sets ``keeps_learners`` if it sees that such a server still gets the log, and
-    ignores ``may_return`` if one that may not return still applies commands.
+    ignores ``may_return`` if one that may not return still applies commands. Otherwise it notes
+    as ``idle_messages`` the further classes that reach such a server without the log.
     With ``survives_one_way``, the nodes that are not healthy may stay up with one-way links.
     """
 
@@ -37,3 +38,4 @@ class RecoveryGoal(NamedTuple):
     may_return: Callable[[Any, Any], bool] | None = None
     survives_one_way: bool = False
     keeps_learners: bool = False
+    idle_messages: frozenset[type] = frozenset()

@@ -114,6 +114,8 @@ class VariantCluster(NodeCluster):
         self.of_base = {n for n, x in enumerate(each) if issubclass(x.cls, base_roles or object)}
         """The nodes that the goal's functions can read. A variant may add other roles."""
         self.has_base = bool(base_roles)
+        self.idle_messages: set[type] = set()
+        """What ``serves_removed_voter`` saw sent to a removed voter that got no command."""
         super().__init__(each, Clients(goal.goal, goal.timeout_ms, None), rng)
         self.founders = self._list_voters()
         self._list_new = cache(lambda x: [*filter(self._is_new, list_atoms(x))])
@@ -177,7 +179,8 @@ class VariantCluster(NodeCluster):
 
     def post(self, n: int, to: int, message: Any) -> None:
         self.posted.append((self.code.ids[n], self.code.ids[to], message))
-        self.last_posted[n, to] = self.now
+        if type(message) not in self.goal.idle_messages:
+            self.last_posted[n, to] = self.now
         self.transmit(n, to, message)
 
     def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
@@ -289,7 +292,9 @@ class VariantCluster(NodeCluster):
         self.retry()
         self.run(self.timeout)
         sent = [x for _, to, x in self.posted[first:] if self.code.places[to] in removed]
-        return old not in self._list_due_requests() and any(map(self._is_new, list_atoms(sent)))
+        if not (is_served := any(map(self._is_new, list_atoms(sent)))):
+            self.idle_messages = {*map(type, sent)}
+        return old not in self._list_due_requests() and is_served
 
     def has_permanent_learner(self) -> bool:
         """After ``serves_removed_voter``, return whether that voter has applied the command,

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from itertools import chain, count, islice
+from itertools import chain, count, islice, tee
 from random import Random
 from typing import Any, TypeVar
 
@@ -20,6 +20,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.recovery_goal import RecoveryGoal
+from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import SubsetOf
 from .faults import DOWN, ONE_WAY, list_futures
 from .promises import try_promise
@@ -122,11 +123,15 @@ def find_stall(
     with model.universe(), keeping_random_state(), as_in_host():
         if goal.may_return is not None:
             new = partial(VariantCluster, model, goal, client_request, base_roles)
-            clusters = (new(Random(x)) for x in range(REMOVALS))
+            clusters, tried = tee(new(Random(x)) for x in range(REMOVALS))
             if serving := next((x for x in clusters if x.serves_removed_voter()), None):
                 goal = goal._replace(keeps_learners=True)
                 if serving.has_permanent_learner():
                     goal = goal._replace(may_return=lambda _node, _other: True)
+            else:
+                of_base = (x for role in base_roles for x in alternatives(node_types(role).message))
+                idle = frozenset(x for cluster in tried for x in cluster.idle_messages)
+                goal = goal._replace(idle_messages=idle.difference(of_base))
         make = partial(VariantCluster, model, goal, client_request, base_roles)
         futures = _list_recoveries(make, seed, Counter() if kept is None else kept)
         confirmed = islice(_replay_suspects(make, suspects), MOST_CONFIRMED)

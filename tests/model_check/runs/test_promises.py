@@ -371,6 +371,9 @@ FORGETS_REMOVED = """class Mine(RaftMembers):
         if peer in self.peers or peer in self.voters():
             super().send_append_entries(peer)
 """
+LEASE_FORGETS_REMOVED = FORGETS_REMOVED.replace("(Raft", "(LeaseReads, Raft").replace(
+    "Submit |", "Submit | Read |"
+)
 
 
 @pytest.mark.parametrize(
@@ -381,6 +384,7 @@ FORGETS_REMOVED = """class Mine(RaftMembers):
         pytest.param(ONLY_VOTERS, 1, 2, id="disruptive server"),
         pytest.param(FORGETS_REMOVED, 0.3, 0, id="no learners"),
         pytest.param(FORGETS_REMOVED.replace("(Raft", "(AsyncApply, Raft"), 0.5, 0, id="applied"),
+        pytest.param(LEASE_FORGETS_REMOVED, 0.3, 0, id="renewals"),
         pytest.param(READ_REPLICA, 0.3, 0, id="read replica"),
         pytest.param(READ_REPLICA + IGNORES_REMOVED, 0.3, 0, id="removed for good"),
     ],
