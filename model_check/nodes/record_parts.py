@@ -366,12 +366,9 @@ def _count_reads(graph: LocalGraph) -> Counter[int]:
 
 
 @contextmanager
-def splitting_records(
-    graph: LocalGraph, holes: Mapping[int, Sequence[str]] | None = None
-) -> Iterator[None]:
+def splitting_records(graph: LocalGraph) -> Iterator[None]:
     """Inside the block, a graph's handlers get hollow records where that is possible. What they
-    have learnt stays in use afterwards, so that it is validated on the unchanged classes.
-    ``holes`` repeats the choice of another process."""
+    have learnt stays in use afterwards, so that it is validated on the unchanged classes."""
     checks, whole = graph.checks, graph.handlers
     assert isinstance(checks, PythonChecks)
     classes = _find_large_records(graph, checks.values)
@@ -379,14 +376,11 @@ def splitting_records(
     if not (classes and type(whole) is Handlers and _reads_only_attributes(checks)):
         yield
         return
-    if holes is None:
-        with _using_holes(graph, checks, classes, names):
-            reads = _count_reads(graph)
-        for slot, cls in classes.items():
-            parts = zip(cls.__struct_fields__, graph.handlers.expand([slot])[1:], strict=True)
-            names[cls] = [name for name, x in parts if reads[x] <= OFTEN * reads[slot]]
-    else:
-        names = {classes[slot]: own for slot, own in holes.items()}
+    with _using_holes(graph, checks, classes, names):
+        reads = _count_reads(graph)
+    for slot, cls in classes.items():
+        parts = zip(cls.__struct_fields__, graph.handlers.expand([slot])[1:], strict=True)
+        names[cls] = [name for name, x in parts if reads[x] <= OFTEN * reads[slot]]
     graph.handlers, names = whole, {cls: own for cls, own in names.items() if own}
     classes = {slot: cls for slot, cls in classes.items() if cls in names}
     with _using_holes(graph, checks, classes, names) if classes else nullcontext():
