@@ -18,7 +18,7 @@ from ..explore.system import Notation, System, SystemWithCustomNotation, SystemW
 from .ansi_colours import PLAIN, Colouriser
 from .node_steps import format_node_step, is_cluster_state
 from .state_diff import differences, format_whole_state
-from .value_formatting import render, render_call
+from .value_formatting import render_call
 
 __all__ = [
     "Behaviour",
@@ -34,9 +34,6 @@ State = Mapping[str, Any]
 
 class PythonNotation:
     """Implements :class:`~..explore.system.Notation` for specifications in Python."""
-
-    def render(self, value: Any) -> str:
-        return render(value)
 
     def format_action_call(self, action: str, arguments: Iterable[Any]) -> str:
         return render_call(action, arguments)

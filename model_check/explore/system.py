@@ -360,10 +360,6 @@ class SystemWithStepProjection(Protocol):
 class Notation(Protocol):
     """The syntax in which one language prints values, steps and states."""
 
-    def render(self, value: Any) -> str:
-        """Return the value as a specification would write it."""
-        ...
-
     def format_action_call(self, action: str, arguments: Iterable[Any]) -> str:
         """Return an action applied to its arguments."""
         ...

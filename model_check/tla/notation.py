@@ -16,9 +16,6 @@ WHOLE = 40
 class TlaNotation:
     """Implements :class:`~..explore.system.Notation`."""
 
-    def render(self, value: Value) -> str:
-        return show(value)
-
     def format_action_call(self, action: str, arguments: Iterable[Value]) -> str:
         shown = [show(argument) for argument in arguments]
         return f"{action}({', '.join(shown)})" if shown else action

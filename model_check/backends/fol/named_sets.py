@@ -31,7 +31,6 @@ class NamedSets:
         self._signature, self.of, self.sort = signature, of, f"{of}/sets"
         self.element = t.variable("element!", of)
         self.meanings: dict[Function, tuple[tuple[Term, ...], Term]] = {}
-        self._names: dict[Term, Term] = {}
         self.member = Function(f"{self.sort}.has", (of, self.sort), t.BOOL)
         self.common = Function(f"{self.sort}.common", (self.sort, self.sort), t.INT)
         self.only = Function(f"{self.sort}.only", (self.sort, self.sort), t.INT)

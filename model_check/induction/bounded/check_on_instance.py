@@ -87,7 +87,6 @@ class InstanceProofResult:
     diagnosed: list[DiagnosedCti] = field(default_factory=list)
     vacuity: VacuityReport | None = None
     seen: InstanceSearchSummary | None = None
-    gates: int = 0
     partial: bool = False
     limits: tuple[str, ...] = ()
     cross_checked: int = 0
@@ -302,7 +301,6 @@ def check_proof_on_instance(
     if cells is None:
         made.vacuity = check_vacuity(finite)
     made.limits = tuple(sorted(finite.free.typable.own_limits))
-    made.gates = len(finite.circuit)
     if validate is not None and made.outcome is InstanceProofVerdict.INDUCTIVE:
         made.cross_checked = validate(finite)
     return made

@@ -28,7 +28,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .adaptive_bounds import DENSE, USE_INTERPRETER, Bounds, widen_bounds_to_fit
+from .adaptive_bounds import DENSE, USE_INTERPRETER, Bounds
 from .encoding import all_values, decode, encode, encode_element_words
 from .shapes import (
     WORD_BITS,
@@ -295,8 +295,3 @@ class Layout:
                 return [(1, ""), *self._lane_bits_expected_to_occur(shape.of)]
             case _:
                 return [((1 << lane.width) - 1, "") for lane in shape.lanes]
-
-    def widen_for_state(self, state: State) -> None:
-        """Widen the bounds so that a state fits."""
-        for f, value in zip(self.spec.fields, state, strict=True):
-            widen_bounds_to_fit(f.sort, value, self.prefix + f.name, self.bounds, self.codec)

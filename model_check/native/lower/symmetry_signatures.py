@@ -88,7 +88,6 @@ class SignatureWriter:
         self.codec = function.codec
         self.sort = sort
         self.mine = frozenset({sort.name})
-        self.later = later
         self.moving = self.mine | later
 
     def write_signature(self, layout: Layout, names: Sequence[Name], x: int) -> Name:

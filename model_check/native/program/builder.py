@@ -119,7 +119,6 @@ class _ProgramBuilder:
     ) -> None:
         self.walks = walks
         self.mark = mark
-        self.codec = codec
         self.bounds = bounds
         self.selected = selected
         self.abstract = abstract

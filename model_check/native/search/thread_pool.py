@@ -18,7 +18,6 @@ class ShardThreads:
     """A pool of ``threads`` threads, of which the caller is the first."""
 
     def __init__(self, threads: int) -> None:
-        self.threads = threads
         self._pool = None
         if threads > 1:
             from ...support.thread_executor import ThreadExecutor  # noqa: PLC0415  # brings logging

@@ -96,7 +96,6 @@ class Model:
         default_factory=list
     )  # each must be true of some state or step
     levels: LevelAnalysis | None = None  # the level analysis, with its cache
-    configured: bool = True  # whether a non-empty .cfg was read
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
 
 
@@ -116,7 +115,6 @@ def load(
     ModelValue.restart_numbering()
     FILES_READ.clear()
     config = load_configuration(path, configuration)
-    configured = config != Configuration()
     config.constants = [replace(x, name=canonical_operator_name(x.name)) for x in config.constants]
     config.constants = apply_overrides(config.constants, constants)
     advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
@@ -131,7 +129,7 @@ def load(
     TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, config.constants))
     reset_registers(deadlock=config.deadlock if deadlock is None else deadlock, walks=walks)
     unused = ConstantBinder(root).bind(config.constants)
-    return replace(ModelBuilder(root, config).build_model(), configured=configured, unused=unused)
+    return replace(ModelBuilder(root, config).build_model(), unused=unused)
 
 
 def apply_overrides(
