@@ -218,9 +218,7 @@ class ItfCodec:
         self._records: dict[tuple[Any, bytes], Any] = {}
 
     # --------------------------------------------------------------------------- behaviours
-    def build_meta(
-        self, model: Model, *, source: str, engine: str = "", seed: int | None = None
-    ) -> TraceMetadata:
+    def build_meta(self, model: Model, *, source: str) -> TraceMetadata:
         """Describe the protocol and instance, for :func:`model_from_meta` to rebuild."""
         quorums, constants = {}, {}
         with self.universe:
@@ -242,8 +240,6 @@ class ItfCodec:
             network=format_network(model.network),
             restarts=restart_limit_of(replace(model, protocol=self.protocol)),
             fairness=[_encode_fairness(f) for f in model.fairness],
-            engine=engine,
-            seed=seed,
             tool=f"ballotproof {__version__}",
         )
 

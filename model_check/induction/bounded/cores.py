@@ -174,13 +174,13 @@ def _instance_cache_key_for_proof(conditions: VerificationConditions, model: Mod
     )
 
 
-def cores_on(finite: FiniteInstance, cells: Iterable[ProofObligation] | None = None) -> Cores:
+def cores_on(finite: FiniteInstance) -> Cores:
     """Return the cores on one instance.
 
     **Cost** per obligation, up to one query for each lemma of its core; most are easy.
     """
     made: Cores = {}
-    for cell in finite.conditions.obligations if cells is None else cells:
+    for cell in finite.conditions.obligations:
         if cell.part is ObligationKind.INITIATION:
             continue
         if cell.part is ObligationKind.CONSECUTION and finite.is_property_unaffected_by_action(

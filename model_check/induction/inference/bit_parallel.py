@@ -130,13 +130,11 @@ class ConeOfInfluence:
         """Return the kernel's literal for one of the circuit."""
         return self._places[literal >> 1] | literal & 1
 
-    def write_columns(
-        self, states: SampledStates, columns: Memory, words: int, first: int = 0
-    ) -> None:
+    def write_columns(self, states: SampledStates, columns: Memory, words: int) -> None:
         """Write the column of the states and those of the outputs, which have ``words`` words."""
         kernel("write_output_columns")(
             self.gates, self.values, states.memory, states.frames,
-            self._outputs, self.count, columns, words, first,
+            self._outputs, self.count, columns, words,
         )  # fmt: skip
 
     def evaluate(self, states: SampledStates) -> list[int]:

@@ -63,20 +63,19 @@ def write_output_columns(
     count: int,
     columns: Memory,
     words: int,
-    first: int,
 ) -> int:
-    """Write the lanes in use and then each output as columns, from their word ``first`` on."""
+    """Write the lanes in use and then each output as columns."""
     frame = 0
     while frame < frames:
         present = ld(states, frame * (ld(gates, 1) + 1))
-        sto(columns, first + frame, present)
+        sto(columns, frame, present)
         if present:
             evaluate_gates(gates, values, states, frame)
             i = 0
             while i < count:
                 bits = literal_word(values, ld(outputs, i)) & present
                 i = i + 1
-                sto(columns, i * words + first + frame, bits)
+                sto(columns, i * words + frame, bits)
         frame = frame + 1
     return 0
 

@@ -364,9 +364,7 @@ def lower_slice(f: StateFunctionWriter, e: n.Slice) -> Val:
     return slice_sequence(f, v, t.minimum(low, high) if e.low is not None else low, high)
 
 
-def lower_concatenation(
-    f: StateFunctionWriter, a: Val, b: Val, sort: SeqSort, place: str | None
-) -> Val:
+def lower_concatenation(f: StateFunctionWriter, a: Val, b: Val, sort: SeqSort) -> Val:
     """Lower the concatenation of two sequences. The result has the capacity of both together."""
     if isinstance(a, CollectionLiteral) and isinstance(b, CollectionLiteral):
         return CollectionLiteral(sort, (*a.items, *b.items))

@@ -225,7 +225,7 @@ class ExpressionWriter(StateFunctionWriter):
             case n.Concat():
                 assert isinstance(e.sort, SeqSort)
                 a, b = self.lower_expression(e.left), self.lower_expression(e.right)
-                return lower_concatenation(self, a, b, e.sort, None)
+                return lower_concatenation(self, a, b, e.sort)
             case n.SubsetMembers():
                 return subset_to_member_set(self, self.lower_expression(e.of))
             case n.ClassFilter():
