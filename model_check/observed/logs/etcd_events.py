@@ -44,20 +44,6 @@ class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
     commit: int
     reject: bool
 
-    @property
-    def fields_compared_by_spec(self) -> tuple[Any, ...]:
-        """The fields that the specification compares."""
-        base = (self.type, self.term, self.sender, self.to)
-        match self.type:
-            case "MsgVote":
-                return (*base, self.log_term, self.index)
-            case "MsgApp" | "MsgHeartbeat":
-                return (*base, self.log_term, self.index, self.entries, self.commit)
-            case "MsgAppResp":
-                return (*base, self.reject, None if self.reject else self.index)
-            case _:
-                return (*base, self.reject)
-
 
 class MembershipChange(Struct):
     nid: str

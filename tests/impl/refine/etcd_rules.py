@@ -36,6 +36,20 @@ FOLLOWER, CANDIDATE, LEADER = ROLES
 UNJUDGED = ("ChangeConf", "ApplyConfChange", "MsgSnap")
 
 
+def fields_compared_by_spec(m: Msg) -> tuple[Any, ...]:
+    """Return the fields that the specification compares."""
+    base = (m.type, m.term, m.sender, m.to)
+    match m.type:
+        case "MsgVote":
+            return (*base, m.log_term, m.index)
+        case "MsgApp" | "MsgHeartbeat":
+            return (*base, m.log_term, m.index, m.entries, m.commit)
+        case "MsgAppResp":
+            return (*base, m.reject, None if m.reject else m.index)
+        case _:
+            return (*base, m.reject)
+
+
 class InvalidTrace(Exception):
     """A line breaks a rule. ``line`` counts from 1 in the file."""
 
@@ -255,10 +269,10 @@ class TraceChecker:
         entries: tuple[int, ...] = ()
         if answers and m.to != e.nid:
             require(
-                n.owed[m.fields_compared_by_spec] > 0, "nothing that it received is answered so"
+                n.owed[fields_compared_by_spec(m)] > 0, "nothing that it received is answered so"
             )
-            n.owed[m.fields_compared_by_spec] -= 1
-            n.unsent.append((m.fields_compared_by_spec, ()))
+            n.owed[fields_compared_by_spec(m)] -= 1
+            n.unsent.append((fields_compared_by_spec(m), ()))
             return
         self.check_state_matches(n, e)
         require(m.term == n.term, f"its term is {n.term}, and the message says {m.term}")
@@ -283,7 +297,7 @@ class TraceChecker:
             case _:
                 raise RuleViolation(f"{m.type} is not sent to oneself")
         require(not (answers and m.reject), "it refuses itself")
-        n.unsent.append((m.fields_compared_by_spec, entries))
+        n.unsent.append((fields_compared_by_spec(m), entries))
 
     def check_append_request(self, n: ServerState, m: Msg) -> tuple[int, ...]:
         matched, last = n.match.get(m.to, 0), m.index + m.entries
@@ -299,11 +313,11 @@ class TraceChecker:
     def handle_receive(self, n: ServerState, e: Event, m: Msg) -> None:
         require(m.type not in UNJUDGED, "not supported: snapshots")
         require(
-            self.network[m.fields_compared_by_spec] > 0,
+            self.network[fields_compared_by_spec(m)] > 0,
             "no such message is under way: each one needs a send, and a Ready of the sender after",
         )
-        self.network[m.fields_compared_by_spec] -= 1
-        entries = self.sent[m.fields_compared_by_spec].pop(0)
+        self.network[fields_compared_by_spec(m)] -= 1
+        entries = self.sent[fields_compared_by_spec(m)].pop(0)
         if m.term > n.term:
             n.term, n.role, n.vote = m.term, FOLLOWER, "0"
         stale = m.term < n.term
@@ -354,7 +368,7 @@ class TraceChecker:
         self, n: ServerState, e: Event, m: Msg, kind: str, reject: bool, index: int = 0
     ) -> None:
         answer = Msg(kind, n.term, e.nid, m.sender, 0, 0, index, 0, reject)
-        n.owed[answer.fields_compared_by_spec] += 1
+        n.owed[fields_compared_by_spec(answer)] += 1
 
 
 WHAT = {
