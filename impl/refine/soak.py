@@ -32,7 +32,7 @@ from ..host.simulator.random_decisions import Decision
 from ..host.simulator.runs import KINDS, LASTING, Run, lasting, run_of
 from ..host.simulator.simulator import Result, Simulator
 
-__all__ = ["history_of", "judged", "smallest", "stalled", "stuck", "unsettled"]
+__all__ = ["history_of", "judged", "smallest", "stalled"]
 
 LAST_LINES = 40
 NO_PROGRESS = "no progress"
@@ -69,22 +69,6 @@ def find_violation(simulator: Simulator, result: Result) -> str | None:
             return f"undecided: {verdict.configurations} configurations were not enough"
 
 
-def stuck(run: Run) -> str | None:
-    """Check progress: report if the late client of a calm run gets no response without any
-    fault."""
-    simulator = run.simulator()
-    result = simulator.run()
-    wrong = find_violation(simulator, result)
-    if wrong is not None:
-        return wrong
-    late = [op for op in result.history if op.client % 1000 == 99]
-    answered = sum(op.returned is not None for op in late)
-    behind = [h.node for h in simulator.hosts.values() if h.app.applied < result.applied]
-    if answered < len(late) or len(late) < 10:
-        return f"{answered} of {len(late)} late calls are answered"
-    return f"servers {behind} stay behind" if behind else None
-
-
 def stalled(run: Run) -> tuple[Result, str | None]:
     """Like :func:`judged`, and require answers to all late calls of a run with lasting faults."""
     result, wrong = judged(run)
@@ -93,21 +77,6 @@ def stalled(run: Run) -> tuple[Result, str | None]:
     if wrong is None and answered < calls:
         wrong = f"{NO_PROGRESS}: {answered} of {calls} late calls are answered"
     return result, wrong
-
-
-def unsettled(run: Run) -> str | None:
-    """Report if a calm run ends in a joint configuration that should have been left automatically.
-
-    The most advanced server's view counts. It does not matter who leads at the end, because with
-    timeouts as short as the message delay a leader may step down at any time.
-    """
-    simulator = run.simulator()
-    result = simulator.run()
-    wrong = find_violation(simulator, result)
-    if wrong is not None:
-        return wrong
-    last = max((h.core for h in simulator.hosts.values()), key=lambda s: s.commit)
-    return f"server {last.me} stays in a joint configuration" if last.configuration.joint else None
 
 
 def smallest(run: Run, most_tries: int = 1000) -> tuple[Run, str]:

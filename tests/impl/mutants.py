@@ -30,6 +30,7 @@ from typing import Any
 
 __all__ = ["MUTANTS", "Mutant", "caught"]
 
+CALM_RUNS = "tests.impl.refine.calm_runs"
 ROOT, PROOFS = "ballotproof.impl", "ballotproof.proofs.impl"
 
 
@@ -772,7 +773,9 @@ def changed(mutant: Mutant) -> _Changed:
 def forget() -> None:
     """Programs and what uses them are to be loaded again."""
     for name in [
-        n for n in sys.modules if n.startswith((ROOT, PROOFS)) or ".host.storage.test_" in n
+        n
+        for n in sys.modules
+        if n.startswith((ROOT, PROOFS, CALM_RUNS)) or ".host.storage.test_" in n
     ]:
         del sys.modules[name]
 
@@ -780,6 +783,14 @@ def forget() -> None:
 # ---------------------------------------------------------------------------------- the checks
 def module(name: str) -> Any:
     return importlib.import_module(f"{ROOT}.{name}")
+
+
+def module_of_tests(name: str) -> Any:
+    sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+    try:
+        return importlib.import_module(name)
+    finally:
+        sys.path.pop(0)
 
 
 def walks(mutant: Mutant) -> str | None:
@@ -832,33 +843,28 @@ def simulation(mutant: Mutant) -> str | None:
 
 
 def progress(mutant: Mutant) -> str | None:
-    soak, runs = module("refine.soak"), module("host.simulator.runs")
+    checks, runs = module_of_tests(CALM_RUNS), module("host.simulator.runs")
     for seed in range(40):
-        wrong = soak.stuck(runs.calm(seed))
+        wrong = checks.stuck(runs.calm(seed))
         if wrong is not None:
             return f"run {seed}: {wrong}"
     return None
 
 
 def changes(mutant: Mutant) -> str | None:
-    soak, runs = module("refine.soak"), module("host.simulator.runs")
+    checks, runs = module_of_tests(CALM_RUNS), module("host.simulator.runs")
     for seed in range(240):
-        wrong = soak.unsettled(runs.calm(seed, runs.CHANGING))
+        wrong = checks.unsettled(runs.calm(seed, checks.CHANGING))
         if wrong is not None:
             return f"run {seed}: {wrong}"
     return None
 
 
 def storage(mutant: Mutant) -> str | None:
-    sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-    try:
-        folder = "tests.impl.host.storage."
-        tests, families, names = (
-            importlib.import_module(folder + name)
-            for name in ("test_store", "test_file_systems", "test_file_names")
-        )
-    finally:
-        sys.path.pop(0)
+    tests, families, names = (
+        module_of_tests(f"tests.impl.host.storage.{name}")
+        for name in ("test_store", "test_file_systems", "test_file_names")
+    )
     checks: list[tuple[str, Callable[..., None], tuple[Any, ...]]] = [
         ("damage", tests.test_what_follows_tells_damage_from_torn_writes, ()),
         ("fsync", tests.test_fsync_is_not_tried_again, ()),

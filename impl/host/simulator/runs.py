@@ -20,7 +20,7 @@ from .raft import RaftProgram
 from .random_decisions import Decision, RandomDecisions, RecordedDecisions, ReplayedDecisions
 from .simulator import Observed, Program, Result, Simulator
 
-__all__ = ["CHANGING", "KINDS", "LASTING", "Kind", "Run", "calm", "lasting", "run_of"]
+__all__ = ["KINDS", "LASTING", "Kind", "Run", "calm", "lasting", "run_of"]
 
 
 class Kind(Struct, frozen=True):
@@ -170,11 +170,6 @@ CALM = Kind(
     "raft, faults that end",
     lambda: RaftProgram(3, SMALL, compact_every=5),
     FaultProfile(ticks=5000, longest=300, calls=10),
-)
-CHANGING = Kind(
-    "raft, faults that end, and servers that take the places of others",
-    lambda: RaftProgram(3, RESTLESS, spares=2, compact_every=7, words=("swap",)),
-    FaultProfile(ticks=5000, longest=120, calls=10, cuts=12, crashes=8, asks=40),
 )
 LAST_FAULT = 2500
 """The time by which all faults of a calm run have ended."""

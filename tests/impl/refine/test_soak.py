@@ -6,9 +6,11 @@ from __future__ import annotations
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.impl.host.simulator.runs import CHANGING, KINDS, calm, lasting, run_of
+from ballotproof.impl.host.simulator.runs import KINDS, calm, lasting, run_of
 from ballotproof.impl.paxos.multi.server import Options
-from ballotproof.impl.refine.soak import judged, main, stalled, stuck, unsettled
+from ballotproof.impl.refine.soak import judged, main, stalled
+
+from .calm_runs import CHANGING, stuck, unsettled
 
 
 @pytest.mark.parametrize("kind", range(len(KINDS)), ids=lambda k: KINDS[k].name)
