@@ -80,7 +80,7 @@ def test_the_first_counterexample_is_announced_and_a_shortest_one_reported():
     _, output = bound(BUG, "--steps", "20")
     notice, report = output.split("; looking for a shorter counterexample (Ctrl-C shows this one)")
     assert notice.startswith("agreement violated in ")
-    assert "after 12 steps" in report
+    assert "violated in 12 steps" in report
     assert "shorter" not in report
 
 
