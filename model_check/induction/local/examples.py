@@ -76,7 +76,7 @@ def _try_other_value(
     """Return a step that only changes one field. It has the arguments of the action to follow."""
     states: list[Any] = [sampler.execution.thaw(x.snapshot) for x in (start, other)]
     node, message = states[0].nodes[arguments[0]], arguments[-1] if action == "receive" else None
-    places = [
+    places: list[tuple[Any, str]] = [
         (x, name)
         for x in (node, message)
         for cls in filter(is_users, type(x).__mro__)
@@ -118,11 +118,11 @@ def _find_harm(
         return stays if goal == DEFINED else None
     if snapshot is None or goal == DEFINED:
         return None
-    run, state = list[Any](), None  # the history of the sampled run knows its own future
+    run: list[Any] = []  # a new one, since the history of the sampled run knows its own future
     for old in start.state.run[: start.state.run.index(start.state) + 1]:
-        state = type(old)(run, replace(old.view, history=state), old.me)
+        type(old)(run, replace(old.view, history=run[-1] if run else None), old.me)
     step = sampler.observe(
-        sampler.describe_step(start._replace(state=state), action, arguments, snapshot)
+        sampler.describe_step(start._replace(state=run[-1]), action, arguments, snapshot)
     )
     wanted = [x for x in facts if x.name == goal]
     is_broken = goal in (

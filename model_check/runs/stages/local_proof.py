@@ -61,8 +61,10 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
 
 def _has_feature_without_lemmas(start: StartingProof) -> bool:
     """The later stages would spend all the time on such a class, and prove nothing."""
-    known = roles_of(start.inherited.of)[0].__mro__ if start.inherited else None
-    return bool(known) and not all(map(is_users, {*roles_of(start.proof.of)[0].__mro__} - {*known}))
+    if start.inherited is None:
+        return False
+    node, base = (roles_of(x.of)[0] for x in (start.proof, start.inherited))
+    return not all(is_users(x) for x in node.__mro__ if x not in base.__mro__)
 
 
 def _attempt(subject: ProofSubject) -> Outcome | None:
