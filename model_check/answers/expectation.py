@@ -179,7 +179,7 @@ def format_expectation(expect: expected.Expectation) -> str:
         case expected.Violated(name, count, None):
             return f"{name} violated{format_steps(count)}"
         case expected.Violated(name, count, 0):
-            return f"{name} violated{format_steps(count)} and a stop"
+            return f"{name} violated{format_steps(count)} and then stuttering"
         case expected.Violated(name, count, cycle):
             return f"{name} violated{format_steps(count)} and a cycle of {cycle}"
         case expected.Deadlocks(count):

@@ -35,7 +35,7 @@ def describe_trace_length(counterexample: Counterexample) -> str:
         case None:
             return steps
         case 0:
-            return f"{steps} and a stop"
+            return f"{steps} and then stuttering"
         case cycle:
             return f"{steps} and a cycle of {cycle}"
 

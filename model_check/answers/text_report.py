@@ -425,7 +425,7 @@ def format_expectation_result(outcome: Outcome, paint: Colouriser) -> list[str]:
         has_gap = any(isinstance(x, Gap) for x in outcome.verdict.evidence.warnings)
         if isinstance(outcome.verdict, Holds | Unknown) or has_gap:
             return [paint("good", "as expected")]
-        return [paint("good", "as expected: the model says so, and the exit code is 0")]
+        return [paint("good", "as expected: the file declares this failure, so the exit code is 0")]
     lines = [paint("bad", f"not as expected: {text}") for text in outcome.differences]
     return lines + advise_on_expectation(outcome)
 

@@ -117,7 +117,7 @@ def describe_stall(
     lines = [
         "Then the faults end, and the messages in flight are lost."
         + f" {down} {fate}." * bool(down),
-        f"{name(healthy)} {missed}." + f" It is missing at {name(behind)}." * bool(behind),
+        f"{name(healthy)} {missed}." + f" The goal is missed at {name(behind)}." * bool(behind),
         *changes,
         *_describe_waiting(cluster, cluster.steps[first:], behind or healthy),
         *(_describe_ignored(cluster, x) for x in ignored),

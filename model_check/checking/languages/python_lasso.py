@@ -141,7 +141,7 @@ class _Explainer:
         if loop < len(self.path.steps):
             return
         if calls := _join_some(map(self._call, moving)):
-            yield f"no fairness asks for what is enabled: {calls}"
+            yield f"enabled, but not required by any fairness condition: {calls}"
         elif self.environment.is_cluster:
             yield (
                 "no timer that is set has an effect" if "timeout" in enabled else "no timer is set"

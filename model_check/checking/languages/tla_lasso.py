@@ -43,7 +43,8 @@ def explain_tla_lasso(system: TlaSystem, finding: Finding) -> Iterator[str]:
             names = [*dict.fromkeys(x.action for x in system.successors(last) if x.target != last)]
             more = f" and {len(names) - MOST_NAMED} more" * (len(names) > MOST_NAMED)
             if names:
-                yield f"no fairness asks for what is enabled: {', '.join(names[:MOST_NAMED])}{more}"
+                shown = ", ".join(names[:MOST_NAMED])
+                yield f"enabled, but not required by any fairness condition: {shown}{more}"
 
 
 def _explain_if_stuck(system: TlaSystem, fair: Fairness, cycle: Sequence[TlaState]) -> str:

@@ -390,8 +390,9 @@ class NodeGrowth:
         notes = []
         if needs:
             notes = [
-                f"outside the written model: it has {', '.join(needs)}",
-                "to exclude that, write an @assumption or @constraint(assumed=True); see --no-grow",
+                f"this run goes beyond your models: it needs {', '.join(needs)}",
+                "if your system rules that out, write an @assumption or @constraint(assumed=True); "
+                "see --no-grow",
             ]
         notes.append(self._format_replay(origin, model, flags))
         found = replace(origin, model=replace(model, name=LARGER_INSTANCE))

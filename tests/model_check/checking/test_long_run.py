@@ -231,8 +231,10 @@ def test_a_stop_is_shown_with_what_could_happen() -> None:
     result = run("check", f"{LOCK}/nothing-assumed")
     assert result.exit_code == 0
     assert "nothing happens any more" in result.output
-    assert "served violated in 1 step and a stop" in result.output
-    assert "no fairness asks for what is enabled: ask(c2), acquire(c1)" in result.output
+    assert "served violated in 1 step and then stuttering" in result.output
+    assert (
+        "enabled, but not required by any fairness condition: ask(c2), acquire(c1)" in result.output
+    )
 
 
 def test_exit_code_13() -> None:

@@ -136,7 +136,7 @@ def test_a_violation_says_that_it_is_outside_and_its_command_replays_it(run, edi
     code, out = run("check FILE", *edits)
     assert code == 12
     assert "one_leader violated in 10 steps" in out
-    assert "outside the written model: it has Id=4\n" in out
+    assert "this run goes beyond your models: it needs Id=4\n" in out
     assert len(re.findall(r"^round \d", out, re.MULTILINE)) == 2
     again, replayed = run(printed_command(out))
     assert again == 12
