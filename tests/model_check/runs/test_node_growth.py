@@ -270,7 +270,7 @@ def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monke
     results = [
         run(f"check FILE --effort 0.5 --threads {x} --details", *edits, *bounded) for x in (1, 2)
     ]
-    lines = [re.findall(r"searched completely.*|outside the written.*", out) for _, out in results]
+    lines = [re.findall(r"searched completely.*|this run goes beyond.*", out) for _, out in results]
     assert [code for code, _ in results] == [0 if edits else 12] * 2
     assert lines[0] == lines[1] != []
     assert {*ahead} == {2}

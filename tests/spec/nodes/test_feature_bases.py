@@ -34,7 +34,7 @@ def run_on(text, folder, *command):
 
 def test_the_bug_of_2015_is_found_beyond_the_models(tmp_path):
     code, said = run_on(THESIS, tmp_path, "check")
-    assert (code, "outside the written model" in said) == (12, True), said
+    assert (code, "this run goes beyond" in said) == (12, True), said
     assert re.search("(election|state_machine)_safety violated", said), said  # the bug breaks both
 
 
