@@ -31,6 +31,16 @@ def test_a_feature_is_proved(target, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.nightly
+@pytest.mark.parametrize("base", ["Transfer", "ProductionRaft"])
+def test_a_lease_is_proved_beside_other_features(base, tmp_path):
+    text = f"from ballotproof.spec.nodes.features import LeaseReads, {base}\n"
+    is_proved, proof = attempt(write(tmp_path, f"{text}class Mine(LeaseReads, {base}): ..."))
+    assert is_proved
+    assert not proof.result.lost
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("target", PROVED)
 def test_a_feature_is_certified(target, tmp_path):
     code, said = run_here(["prove", target, "--certify=out", "--jobs=1"], tmp_path)

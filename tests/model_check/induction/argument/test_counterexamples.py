@@ -116,7 +116,7 @@ def test_a_lemma_about_a_sort_applies_although_the_step_names_no_element(tmp_pat
 @pytest.mark.critical
 def test_majorities_hold_for_every_use_of_their_sort_and_only_if_declared(tmp_path):
     code, said = prove_draft(tmp_path, "poll_lemmas.py", "--certify=out")
-    assert (code, "if Quorum means a majority" in said) == (0, True), said
+    assert (code, "assumes that Quorum means a majority" in said) == (0, True), said
     without = "    assumed_quorums = Majorities(Quorum)\n", ""
     _, said = prove_draft(tmp_path, "poll_lemmas.py", "--json", edit=without)
     assert read_answer(said)[1]["outputs_are_chosen"]["answer"] == "not inductive"
