@@ -32,8 +32,11 @@ def run(folder, line):
 @pytest.mark.parametrize(
     ("line", "expected"),
     [
-        ("check two_paxos.py --no-grow", "HastyCluster/3-nodes-2-ballots: agreement violated"),
-        ("check beside_spec.py", "LeaderlessCluster/two: agreement violated"),
+        (
+            "check two_paxos.py --no-grow --details",
+            "HastyCluster/3-nodes-2-ballots: agreement violated",
+        ),
+        ("check beside_spec.py --details", "LeaderlessCluster/two: agreement violated"),
         ("prove beside_spec.py", "a reachable state violates agreement"),
         ("ci beside_spec.py", "agreement violated"),
         ("check counting.py", "only_first_numbers violated"),
