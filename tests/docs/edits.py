@@ -22,9 +22,11 @@ def save_python_above(session: Session, folder: Path, *, with_edits: bool) -> No
 
 @contextmanager
 def edit_above(session: Session, folder: Path) -> Iterator[None]:
-    """Apply the ``diff`` block that directly precedes the command's block, and then undo it."""
+    """Apply the ``diff`` block that precedes the command's block in its section, then undo it."""
     *above, _ = (x for x in blocks(session.page) if x.line <= session.line)
-    if not above or above[-1].language != "diff":
+    lines = session.page.read_text(encoding="utf-8").splitlines()
+    between = lines[above[-1].line : session.line] if above else []
+    if not above or above[-1].language != "diff" or any(x.startswith("## ") for x in between):
         yield
         return
     diff = above[-1].text

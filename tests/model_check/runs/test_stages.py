@@ -185,6 +185,9 @@ def test_no_pair_of_options_and_layouts_leaves_a_stage_out_in_silence(safe, layo
     for words in (" ".join(x).split() for x in pairs):
         record, (_, out) = stages_in_json(target, *words), check(target, *words)
         assert (*record, "contract") == STAGES  # this protocol declares none
+        assert record["sampling"][0] == "passed" or "random runs" not in " ".join(out.split())
+        if "--details" not in words:
+            _, out = check(target, *words, "--details")
         for name, (status, reason) in record.items():
             said = re.search(rf"{status}: .*{name}.*, since {re.escape(reason[:20])}", out)
             assert status == "passed" or said, (words, name, out)
