@@ -206,7 +206,7 @@ class Lemmas(Sequencers):
         return all(any(m == x for _, _, m in self.sent) for _, x in self.outputs)
 """
 EDITS = {
-    "hidden no-ops": ("check sequencer", STREAMS, 0, "no sampled run breaks order"),
+    "hidden no-ops": ("check sequencer", STREAMS, 0, "; in-order execution and validity"),
     "hidden command": (
         "check sequencer",
         (*STREAMS, ("is not None:", "is not None and message.number > 2:")),
@@ -215,7 +215,12 @@ EDITS = {
     ),
     "guessed part": ("check one_field", (), 12, "Done.written is taken for Put.value; if it is no"),
     "two parts": ("check one_field", SENDS_VALUE, 0, "compares Done.key and Done.written at"),
-    "two parts, proved": ("prove one_field", SENDS_VALUE, 0, "contract: order, validity"),
+    "two parts, proved": (
+        "prove one_field",
+        SENDS_VALUE,
+        0,
+        "in-order execution and validity hold",
+    ),
     "parts of two requests": (
         "check one_field",
         MIXES_REQUESTS,

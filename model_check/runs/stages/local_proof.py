@@ -45,15 +45,12 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
         )
     subject.status.notice = notice
     with_lemmas = start.with_lemmas_of_base()
-    if subject.local and not subject.local.is_quiet:
-        refuter, is_last = subject.refuter, _has_feature_without_lemmas(with_lemmas)
-        turns = Refuter.LAST_TURNS if is_last else 1
-        if violation := refuter.continue_swarm_search(turns):
-            return subject.refute(violation)
-        if is_last and (violation := refuter.check_models_briefly()):
-            return subject.refute(violation)
-        if is_last:
-            return subject.conclude(subject.build_incomplete_result(NO_BUG))
+    if subject.local and not subject.local.is_quiet and _has_feature_without_lemmas(with_lemmas):
+        refuter = subject.refuter
+        found = refuter.continue_swarm_search(Refuter.LAST_TURNS) or refuter.check_models_briefly()
+        if found:
+            return subject.refute(found)
+        return subject.conclude(subject.build_incomplete_result(NO_BUG))
     proof = select_goals(with_lemmas.proof, [*(start.proof.goals or ())])
     subject.begin_with(replace(with_lemmas, proof=proof, may_drop_lemmas=start.may_drop_lemmas))
     return Open("a handler may break a rule of the machine")

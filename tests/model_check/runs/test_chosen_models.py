@@ -118,9 +118,9 @@ def test_a_counter_does_not_keep_the_models_of_progress_from_ending(tmp_path, mo
 def test_a_smaller_instance_replaces_an_inherited_one_and_the_report_says_so(tmp_path, monkeypatch):
     monkeypatch.setattr(chosen_models, "FIRST_WORK", 1)
     code, out = check(tmp_path, "variant", VARIANT)
-    assert (code, "`3 servers, 2 terms with max_term=1`" in out) == (0, True), out
+    assert (code, "3-servers-2-terms-with-max-term-1: holds" in out) == (0, True), out
     assert ("was too long" in out, "searched completely" in out) == (True, False)
-    assert "with max_term=1" not in check(tmp_path, "asked", VARIANT, "--no-grow")[1]
+    assert "with-max-term-1" not in check(tmp_path, "asked", VARIANT, "--no-grow")[1]
 
 
 def test_the_report_does_not_depend_on_the_number_of_processes(tmp_path):

@@ -170,7 +170,7 @@ def test_growth_keeps_assumptions(run):
     assert (code, "on 3 nodes" in out) == (0, True)
     assert run("check FILE", ("# cluster", f"@constraint(assumed=True){FEW}"))[0] == 0
     code, out = run("check FILE", ("# cluster", f"@constraint{FEW}"))
-    assert (code, "it has Id=4, more than few allows" in out) == (12, True)
+    assert (code, "it needs Id=4, more than few allows" in out) == (12, True)
 
 
 def test_a_constant_that_may_count_nodes_keeps_their_number(run):
@@ -182,7 +182,7 @@ def test_a_constant_that_may_count_nodes_keeps_their_number(run):
 
 def test_an_error_and_a_step_invariant_are_found(run):
     code, out = run("check FILE", SAFE, ("# counted", "assert len(self.votes) < 4"))
-    assert (code, "it has Id=4" in out) == (65, True)
+    assert (code, "it needs Id=4" in out) == (65, True)
     assert run(printed_command(out))[0] == 65
     code, out = run(
         "check FILE",
@@ -193,7 +193,7 @@ def test_an_error_and_a_step_invariant_are_found(run):
     code, out = run(
         "check FILE", SAFE, ("# counted", "len(self.votes) < 4 or self.votes.add(sender)")
     )
-    assert (code, "it has Id=4" in out, "a frozenset cannot change" in out) == (65, True, True), out
+    assert (code, "it needs Id=4" in out, "a frozenset cannot change" in out) == (65, True, True), out
     step = (
         "@step_invariant\n    def slow(self, after: 'Election') -> bool:\n        return all("
         "len(self.nodes[n].votes) <= len(after.nodes[n].votes) + 3 for n in Id)"
@@ -204,7 +204,7 @@ def test_an_error_and_a_step_invariant_are_found(run):
 
 def test_ci_grows_too(run):
     code, out = run("ci FILE")
-    assert (code, "it has Id=4" in out) == (12, True)
+    assert (code, "it needs Id=4" in out) == (12, True)
 
 
 @pytest.mark.parametrize("option", ["--run a?", "--run ''", "--effort 0", "--effort nan"])
