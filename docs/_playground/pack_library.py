@@ -17,7 +17,7 @@ STDLIB, PACKAGES = (str(Path(sysconfig.get_path(name)).resolve()) for name in ("
 
 UNNEEDED = (
     "_pydatetime", "_pydecimal", "_pyio", "_pyrepl/", "_strptime", "argparse", "asyncio/",
-    "bdb", "cProfile", "calendar", "cmd", "compileall", "concurrent/", "configparser", "csv",
+    "bdb", "cProfile", "calendar", "cmd", "compileall", "concurrent/", "configparser",
     "ctypes/_aix", "ctypes/macholib/", "ctypes/util", "ctypes/wintypes",
     "dbm/", "doctest", "email/", "encodings/cp", "encodings/iso", "encodings/k",
     "encodings/mac", "fileinput", "ftplib", "gettext", "html/parser", "http/", "imaplib",
