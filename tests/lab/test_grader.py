@@ -124,7 +124,7 @@ def test_another_process_gives_the_same_run(tmp_path):
         re.sub(r"(?m)(transitions), .* s\b.*$", r"\1", x.stdout).splitlines() for x in runs
     )
     assert one == other
-    assert one[0].startswith("linearizable violated")
+    assert one[0].startswith("Bug found in Store: linearizable violated")
 
 
 def test_the_share_of_each_search_never_falls():

@@ -89,7 +89,7 @@ def test_helper_override_without_models_is_checked(tmp_path: Path) -> None:
     body = "    def limit(self) -> int:\n        return 1\n"
     variant_of(tmp_path, BASE + models("Base"), body).rename(tmp_path / "lone_variant.py")
     result = run("ci", tmp_path, "--strict")
-    assert (result.exit_code, "lone_variant.py: m0" in result.output) == (12, True)
+    assert (result.exit_code, "lone_variant.py/m0: few violated" in result.output) == (12, True)
 
 
 @pytest.mark.parametrize("command", ["check", "ci --jobs 1", "compare --no-proof --jobs 1"])

@@ -193,7 +193,9 @@ def test_an_error_and_a_step_invariant_are_found(run):
     code, out = run(
         "check FILE", SAFE, ("# counted", "len(self.votes) < 4 or self.votes.add(sender)")
     )
-    assert (code, "it needs Id=4" in out, "a frozenset cannot change" in out) == (65, True, True), out
+    assert (code, "it needs Id=4" in out, "a frozenset cannot change" in out) == (65, True, True), (
+        out
+    )
     step = (
         "@step_invariant\n    def slow(self, after: 'Election') -> bool:\n        return all("
         "len(self.nodes[n].votes) <= len(after.nodes[n].votes) + 3 for n in Id)"

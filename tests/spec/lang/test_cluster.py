@@ -152,7 +152,7 @@ def test_a_verdict_names_what_the_cluster_excludes(cluster, said, tmp_path):
 def test_a_variant_without_a_cluster_gets_that_of_its_base(tmp_path):
     source = text("k: int = 0", "n.k < 1") + "class Fast(N): k: int = 1\n"
     (tmp_path / "alone.py").write_text(source, "utf-8")
-    code, said = run_here(["check", "alone.py"], tmp_path)
+    code, said = run_here(["check", "alone.py", "--details"], tmp_path)
     assert (code, "FastCluster/m: fine violated" in said) == (12, True), said
 
 
