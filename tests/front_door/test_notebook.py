@@ -45,7 +45,7 @@ def test_it_defines_and_checks_a_protocol() -> None:
     shown = run()
     assert "Out[4]: <Lease: one_holder violated in 4 steps for Client=2>" in shown
     assert "<svg" in shown
-    assert "In[3]: Client=2 (Lease)" in shown
+    assert "Bug found in Lease: one_holder violated in 4 steps, on 2 clients." in shown
     assert "stated at In[3]:" in shown
 
 

@@ -44,7 +44,11 @@ def imported(folder, step, constants):
 def test_the_headline_of_a_proof(step, constants, covers, tmp_path):
     path = tmp_path / f"lock_{len(covers)}.py"
     path.write_text(imported(tmp_path, step, constants) + PROOFS, encoding="utf-8")
-    assert f"proved for {covers};" in run("prove", str(path)).output
+    output = " ".join(run("prove", str(path)).output.split())  # wrapped to the terminal's width
+    sizes, _, assumed = covers.partition(" if ")
+    assert f"It is proved for {sizes}:" in output
+    assert all(f" that {x}" in output for x in assumed.split(" and ") if x)
+    assert ("The proof assumes" in output) == bool(assumed)
     assert json.loads(run("prove", str(path), "--json").stdout)["proofs"][0]["covers"] == covers
 
 
@@ -84,7 +88,7 @@ Low == n' < 3"""
     path = tmp_path / f"counter_{more.split()[1]}.py"
     path.write_text(run_on_large_stack(lambda: import_as_text(load(module))), encoding="utf-8")
     output = " ".join(run("check", str(path)).output.split())  # wrapped to the terminal's width
-    assert re.search(rf"holds for this model, where {re.escape(said)} \S+: It ", output)
+    assert re.search(rf"No bug found in It\. .* on this model, where {re.escape(said)} \(", output)
 
 
 def with_larger_constant(folder, name, step, invariant):
@@ -99,7 +103,7 @@ Inv == {invariant}"""
     path = folder / f"larger_{name}.py"
     made = run_on_large_stack(lambda: import_as_text(load(module)))
     path.write_text(made.replace('"N": 2', '"N": 3'), encoding="utf-8")
-    return run("check", str(path)).output
+    return " ".join(run("check", str(path)).output.split())
 
 
 @pytest.mark.parametrize(("name", "step", "invariant"), [
@@ -123,4 +127,4 @@ def test_membership_checks_the_domain(name, step, invariant, tmp_path):
 ])  # fmt: skip
 def test_an_operator_that_gains_a_value_is_named(name, step, operator, tmp_path):
     output = with_larger_constant(tmp_path, name, step, r"\A i \in x : i < 9")
-    assert f"holds for N=3, where each use of {operator} has a value" in output
+    assert f"every run on this model with N=3, where each use of {operator} has a value" in output
