@@ -14,11 +14,12 @@ import pkgutil
 import sys
 import time
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from functools import lru_cache, partial
 from random import Random, SystemRandom
 from types import FunctionType
+from typing import Any
 
 from msgspec import Struct
 
@@ -31,7 +32,13 @@ from .source_analysis import (
     resolve_global,
 )
 
-__all__ = ["differs_between_replicas", "list_nondeterminism", "parse_helpers"]
+__all__ = [
+    "differs_between_replicas",
+    "list_nondeterminism",
+    "name_constant_sets",
+    "parse_helpers",
+    "shows_order",
+]
 
 PASS_IT = (
     "which differs on each replica; use command_time() or command_random() of ballotproof.raft, or "
@@ -152,16 +159,31 @@ def _is_set(x: ast.expr, sets: Collection[str]) -> bool:
             return ast.unparse(x) in sets
 
 
-def _name_sets(tree: ast.AST, attributes: Collection[str]) -> set[str]:
-    """Return how a function names sets: these attributes, and its variables that hold one."""
-    sets = {f"self.{name}" for name in attributes}
+def name_constant_sets(tree: ast.AST, evaluate: Callable[[ast.expr], object]) -> set[str]:
+    """Return how some code names the sets of modules and classes. Integers keep their order."""
+    names = (x for x in ast.walk(tree) if isinstance(x, ast.Name | ast.Attribute))
+    values: dict[str, Any] = {ast.unparse(x): evaluate(x) for x in names}
+    return {
+        name
+        for name, x in values.items()
+        if isinstance(x, set | frozenset) and len(x) > 1 and not all(type(y) is int for y in x)
+    }
+
+
+def shows_order(x: ast.AST, sets: Collection[str]) -> bool:
+    return any(_is_set(over, sets) for over in _list_ordered_sources(x))
+
+
+def _name_sets(tree: ast.AST, known: Collection[str]) -> set[str]:
+    """Return how a function names sets: the known ones, and its variables that hold one."""
+    sets = set(known)
     for name, value in _list_locals(tree).items():
         if value is not None and _is_set(value, sets):
             sets.add(name)
     return sets
 
 
-def _list_ordered_sources(x: ast.expr | None) -> list[ast.expr]:
+def _list_ordered_sources(x: ast.AST | None) -> list[ast.expr]:
     """Return the collections whose order shows in the value of an expression."""
     match x:
         case ast.ListComp(_, loops) | ast.DictComp(_, _, loops):
@@ -291,6 +313,8 @@ def list_nondeterminism(
     yield from _list_causes_in_decorators(kind, name)
     for function, tree in parse_helpers(kind, name, records).items():
         code, unordered = function.__code__, set(_list_unordered_uses(tree))
+        known = {f"self.{x}" for x in sets}
+        known |= name_constant_sets(tree, partial(_resolve, kind, function, tree))
         for parameter in inspect.signature(function).parameters.values():
             if _is_random_factory(parameter.default):
                 place = f"{code.co_filename}:{code.co_firstlineno}: {kind.__name__}.{name}"
@@ -307,13 +331,13 @@ def list_nondeterminism(
                 yield f"{start} calls {ast.unparse(x)}, {ID_ADVICE}"
             for field in _list_random_defaults(called, x):
                 yield f"{start} uses the default of {field}, {PASS_IT}"
-            if x not in unordered and _reads_order(x, [f"self.{y}" for y in sets]):
+            if x not in unordered and _reads_order(x, known):
                 yield f"{start} calls {ast.unparse(x)}, {SORT_IT}"
             for given in (*x.args, *(keyword.value for keyword in x.keywords)):
                 passed = _resolve(kind, function, tree, given)
                 if passed is hash or is_nondeterministic(passed):
                     advice = HASH_ADVICE if passed is hash else PASS_IT
                     yield f"{start} uses {ast.unparse(given)}, {advice}"
-        for over in _list_ordered_loops(tree, _name_sets(tree, sets)):
+        for over in _list_ordered_loops(tree, _name_sets(tree, known)):
             place = f"{code.co_filename}:{code.co_firstlineno + over.lineno - 1}"
             yield f"{place}: {kind.__name__}.{name} loops over {ast.unparse(over)}, {SORT_IT}"

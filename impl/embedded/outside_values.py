@@ -1,4 +1,5 @@
-"""Find values of one process that reach a command: its environment, or a clock read at import.
+"""Find values of one process that reach a command: its environment, a file, or a clock or the
+order of a set that was read at import.
 
 A backward slice (Weiser, "Program Slicing", 1981) leads from each name in a command to all that
 the application's source text assigns to it. It keeps the *path* of attributes and constant keys
@@ -13,6 +14,7 @@ import builtins
 import inspect
 import linecache
 import os
+import re
 import sys
 from collections import defaultdict
 from collections.abc import Collection, Iterator
@@ -25,8 +27,13 @@ from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from .codec import is_record_or_enum_class, list_fields
-from .nondeterminism import differs_between_replicas, parse_helpers
-from .source_analysis import is_application_module, is_nondeterministic, name_routine
+from .nondeterminism import differs_between_replicas, name_constant_sets, parse_helpers, shows_order
+from .source_analysis import (
+    is_application_code,
+    is_application_module,
+    is_nondeterministic,
+    name_routine,
+)
 from .unsaved_state import MUTATORS
 
 __all__ = ["list_outside_values"]
@@ -35,9 +42,17 @@ ENVIRONMENT = frozenset({
     "os.getenv", "os.getenvb", "posix.getcwd", "posix.getlogin", "posix.getuid", "posix.uname",
     "posix.cpu_count", "getpass.getuser", "socket.getfqdn", "platform.uname", "Path.cwd",
     "Path.home", "posixpath.expanduser", "posixpath.expandvars", "argparse.parse_args",
-    "argparse.parse_known_args",
+    "argparse.parse_known_args", "posix.listdir", "posix.scandir", "posix.stat", "posix.access",
+    "os.walk", "glob.glob", "glob.iglob", "genericpath.exists", "genericpath.isfile",
+    "genericpath.isdir", "genericpath.getsize", "genericpath.getmtime", "builtins.input",
+    "_sqlite3.connect", "shelve.open", "configparser.read", "request.urlopen",
 })  # fmt: skip
-"""Functions that tell how or where a process was started, as ``os.environ`` and ``sys.argv`` do."""
+"""Functions that tell how or where a process was started, or what its machine has stored."""
+FILE_READERS = frozenset({
+    "open", "read_text", "read_bytes", "exists", "is_file", "is_dir", "stat", "iterdir", "glob",
+    "rglob",
+})  # fmt: skip
+"""Methods of a path. Few expressions show their type, so these are known by name."""
 CONSTRUCTORS = ("__init__", "__post_init__")
 LONGEST_PATH = 4
 """A loop such as ``x = x.next`` would otherwise never end."""
@@ -175,6 +190,9 @@ class _Slicer:
 
     def __init__(self, kind: type) -> None:
         self.kind = kind
+        modules = (x for name, x in [*sys.modules.items()] if is_application_module(name, kind))
+        classes = {kind, *(y for x in modules for y in vars(x).values() if isinstance(y, type))}
+        self.method_names = {n for x in classes if is_application_code(x, kind) for n in dir(x)}
 
     def open(self, namespace: dict[str, Any], file: str | None = None) -> Iterator[_Place]:
         """Yield a module, if it is the application's and has source text."""
@@ -205,8 +223,21 @@ class _Slicer:
             case _:
                 return False
 
+    def reads_file(self, called: object, x: ast.Call) -> bool:
+        """Whether a call reads a file. One that opens it only to write passes nothing on."""
+        options = [*x.args[called is open :], *(keyword.value for keyword in x.keywords)]
+        if any(re.fullmatch("'[wax][bt]?'", ast.unparse(mode)) for mode in options):
+            return False
+        if isinstance(x.func, ast.Attribute) and x.func.attr in FILE_READERS:
+            return x.func.attr not in self.method_names
+        return called is open
+
     def follow(self, place: _Place) -> Iterator[_Place | None]:
         x, path = place.node, place.path
+        if isinstance(place.module.parents.get(x), ast.Assign | ast.AnnAssign) and shows_order(
+            x, name_constant_sets(x, place.evaluate)
+        ):
+            yield None
         match x:
             case ast.Attribute() | ast.Subscript(_, ast.Constant()):
                 root, steps = _split(x)
@@ -290,7 +321,8 @@ class _Slicer:
 
     def follow_call(self, place: _Place, x: ast.Call) -> Iterator[_Place | None]:
         called, path = place.evaluate(x.func), place.path
-        if called is not hash and differs_between_replicas(called, x):
+        differs = called is not hash and differs_between_replicas(called, x)
+        if differs or self.reads_file(called, x):
             yield None
         fields = _list_field_names(called) if is_record_or_enum_class(called) else []
         given: dict[object, ast.expr] = dict(zip(fields, x.args, strict=False))
