@@ -2,8 +2,8 @@
 
 The elements of a sort have no literals and no arithmetic. So an operation of the IR yields one only
 by taking it from an operand, and it suffices to inspect the expressions without operands. If each
-of these reads a variable or holds no element, then by induction on the steps, every element in the
-state has come from a request. That holds for every size.
+of these reads a variable, holds no element, or is only compared, then by induction on the steps,
+every element in the state has come from a request. That holds for every size.
 
 **Source** P. Wolper, "Expressing Interesting Properties of Programs in Propositional Temporal
 Logic" (1986), which calls such programs data-independent.
@@ -45,8 +45,9 @@ def takes_only_from_requests(spec: n.Spec, sort_name: str) -> bool:
     bodies, called = [x.body for x in steps], set[str]()
     for body in bodies:  # the list grows during iteration
         statements = [x for x in walk.statements_in(body) if not _draws_request(x)]
-        roots = (e for x in statements for e in walk.direct_expressions(x))
-        expressions = [e for root in roots for e in walk.subexpressions(root)]
+        expressions = [e for x in statements for e in walk.direct_expressions(x)]
+        for e in expressions:  # also grows; a comparison passes on no element
+            expressions += () if isinstance(e, n.Eq) else walk.children(e)
         if any(map(may_make_element, expressions)):
             return False
         for x in (*statements, *expressions):

@@ -68,8 +68,12 @@ def test_each_page_of_the_gallery_has_its_theorem_every_lemma_and_the_protocol()
 def test_a_proof_of_the_gallery_is_certified_and_its_unsafe_twin_is_not_proved(name, tmp_path):
     shutil.copytree(HOW_TO / "gallery", tmp_path, dirs_exist_ok=True)  # with the lock files
     command = ["prove", f"{name}_lemmas.py", "--jobs=1"]
-    strict = ["--strict"] * (name != "stoppable")  # its proof leaves out the base's validity
-    code, said = run_here([*command, *strict, "--certify", "out"], tmp_path)
+    if name == "stoppable":  # its text shows validity, for which no certificate is found
+        code, said = run_here([*command, "--strict"], tmp_path)
+        assert code == 0, said
+        with (tmp_path / "stoppable_lemmas.py").open("a", encoding="utf-8") as file:
+            file.write('WAIVED = {"StoppableCluster.validity": "it has no certificate"}\n')
+    code, said = run_here([*command, "--strict", "--certify", "out"], tmp_path)
     assert code == 0, said
     old, new, lemma = TWINS[name]
     text = (tmp_path / f"{name}.py").read_text("utf-8")

@@ -1,7 +1,6 @@
 """Why Stoppable Paxos is safe: a stop and a later slot cannot both be chosen.
 
-**Theorem** Nothing is chosen after a stop command (`nothing_after_stop`). The proof does not cover
-validity, which the contract of the base also promises.
+**Theorem** Nothing is chosen after a stop command (`nothing_after_stop`).
 
 **Idea** The protocol is a variant of Multi-Paxos. Its proof inherits the lemmas of that base, and
 cites those of phase 1. A proposal is *blocked* if it can no longer be chosen. Take a stop, and a
@@ -93,6 +92,3 @@ class Lemmas(MultiPaxosProof, StoppableCluster):
             for high, i, c in self.proposed
             if c == self.stop and low < high and i < j
         )
-
-
-WAIVED = {"StoppableCluster.validity": "`check` samples it; this proof is about the stop"}

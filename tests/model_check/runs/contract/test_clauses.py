@@ -88,6 +88,8 @@ def test_code_that_can_make_a_command_gets_a_monitor():
     assert plan_clauses(paxos.MODELS[0]) == (("validity",), (), {})
     assert plan_clauses(model_of(v.Invents)).monitored == ("order", "validity")
     assert plan_clauses(model_of(v.HasFavourite)).monitored == ("validity",)
+    assert plan_clauses(model_of(v.SwapsOne)).monitored == ("validity",)
+    assert plan_clauses(model_of(v.ShunsOne)).evident == ("validity",)  # it only compares
 
 
 @pytest.mark.critical

@@ -97,6 +97,19 @@ class HasFavourite(paxos.Paxos):
         super().propose(self.favourite)
 
 
+class ShunsOne(paxos.Paxos):
+    shunned = Const[paxos.Value]()
+
+    def propose(self, value: paxos.Value) -> None:
+        if value != self.shunned:
+            super().propose(value)
+
+
+class SwapsOne(ShunsOne):
+    def propose(self, value: paxos.Value) -> None:
+        paxos.Paxos.propose(self, value if value == self.shunned else self.shunned)
+
+
 @record
 class NotLeader:
     command: Command
