@@ -215,6 +215,7 @@ class Events:
             problem = f"leaves no {faults.nodes} of this model up"
             raise environment.error("faults end", problem, "correct the sort, or lower `down`")
         self._down = max(0, len(self.nodes) - 1) // 2 if faults.down is None else faults.down
+        self._only = faults.only
         written = methods_of(environment.model.protocol, "action")
         self._added = {x for x in system.actions if x not in written}
         self._faults = {*faults.methods, *(x for x in self._added if x.startswith("duplicate"))}
@@ -227,6 +228,8 @@ class Events:
 
     def all_choices_of_down(self) -> list[Nodes]:
         """Return each set of nodes that may stay down, from the largest to the empty one."""
+        if self._only is not None:
+            return [frozenset({self.nodes[self._only - 1]})]
         sizes, nodes = range(self._down, -1, -1), self.nodes[::-1]
         return [frozenset(x) for size in sizes for x in itertools.combinations(nodes, size)]
 

@@ -38,15 +38,17 @@ class FaultAssumption(Fairness):
 
     ``methods`` are the further faults of ``faults_end``, or the constraint of ``random_timing``.
     ``nodes`` names the sort of which ``down`` elements may stay down; None means any minority.
+    With ``only``, the element of that number stays down, and no other.
     """
 
     kind: Kind = Kind.NO_LOSS
     methods: tuple[str, ...] = ()
     nodes: str = ""
     down: int | None = None
+    only: int | None = None
 
     def __reduce__(self) -> tuple[Any, ...]:
-        own = self.kind, self.methods, self.nodes, self.down
+        own = self.kind, self.methods, self.nodes, self.down, self.only
         return FaultAssumption, (self.strength, (), (), (), *own)
 
     def __str__(self) -> str:

@@ -177,6 +177,30 @@ class RaftRivalsProgress(RaftProgress):
         )
 
 
+class OwnQuorumsProgress(RaftProgress):
+    """The same, for a variant that changes its members. The servers that stay up may then be a
+    majority, and yet no quorum."""
+
+    stays_down = Const[raft.Id]()
+
+    def log_rank(self, s: raft.Id) -> tuple[int, int]:
+        return self.nodes[s].term_at(len(self.nodes[s].log)), len(self.nodes[s].log)
+
+    @always_eventually
+    def commits_if_quorum_is_up(self) -> bool:
+        """A new command is applied, unless a server with the newest log misses a quorum."""
+        up = frozenset(s for s in raft.Id if s != self.stays_down)
+        return self.commits_new_command() or any(
+            not (self.nodes[s].is_election_quorum(up) and self.nodes[s].is_commit_quorum(up))
+            for s in up
+            if all(self.log_rank(other) <= self.log_rank(s) for other in up)
+        )
+
+
+OWN_QUORUMS = {"commits_new_command": (OwnQuorumsProgress, "commits_if_quorum_is_up")}
+"""For a goal that counts on any majority, the class and the goal that ask a variant's quorums."""
+
+
 def _may_lead(node: raft.Raft, servers: frozenset[raft.Id]) -> bool:
     return node.is_election_quorum(servers) and node.is_commit_quorum(servers)
 

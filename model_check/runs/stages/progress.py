@@ -226,13 +226,32 @@ def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
     )
 
 
-def _keep_all_up(model: Model, nodes: Any) -> list[Any]:
-    """Return a model's assumptions, changed so that no node stays down."""
+def _keep_all_up(model: Model, nodes: Any, but: int | None = None) -> list[Any]:
+    """Return a model's assumptions, changed so that no node stays down, or just one."""
     ends = [
         x for x in model.fairness if isinstance(x, FaultAssumption) and x.kind is Kind.FAULTS_END
     ]
     faults = (name for x in ends for name in x.methods)
-    return [faults_end(nodes, *faults, down=0), *(x for x in model.fairness if x not in ends)]
+    assumed: Any = faults_end(nodes, *faults, down=0 if but is None else 1)
+    return [replace(assumed, only=but), *(x for x in model.fairness if x not in ends)]
+
+
+def _ask_own_quorums(model: Model, nodes: Any, goal: str) -> list[Model]:
+    """Return a model for each node that may stay down, whose goal is due only if the others are a
+    quorum of the variant. The module of the model gives that goal in ``OWN_QUORUMS``."""
+    module = sys.modules[model.protocol.__bases__[0].__module__]
+    if (own := getattr(module, "OWN_QUORUMS", {}).get(goal)) is None:
+        return []
+    return [
+        replace(
+            model,
+            protocol=_mix(own[0], model.protocol),
+            constants={**model.constants, "stays_down": down},
+            properties=[own[1]],
+            fairness=_keep_all_up(model, nodes, but=down),
+        )
+        for down in range(1, model.sizes[nodes] + 1)
+    ]
 
 
 def _find_added_request(verdict: Verdict, base: type[Any]) -> str | None:
@@ -332,8 +351,12 @@ class ProgressCheck:
                 verdict = self._check(model)
                 if request := _find_added_request(verdict, _base_of(progress)):
                     nodes = node_types(roles_of(progress)[0]).id
+                    assert isinstance(verdict, Violated)
+                    asked = _ask_own_quorums(model, nodes, verdict.property)
                     verdict = self._check(replace(model, fairness=_keep_all_up(model, nodes)))
-                    if isinstance(verdict, Holds):
+                    if isinstance(verdict, Holds) and not (
+                        asked and all(isinstance(self._check(x), Holds) for x in asked)
+                    ):
                         self._skip(
                             f"after a request {request}, progress needs more than a majority of "
                             f"all nodes, and was checked with all of them up ({name})",

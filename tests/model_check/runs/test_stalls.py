@@ -137,5 +137,28 @@ def test_the_clock_confirms_a_stall_that_the_kernel_suspects():
     assert find_stall(model, goal, raft.Submit, 1, 0, id, suspects=suspects).past
 
 
+NEEDS_REMOVED = """
+    def advance_commit(self, index: int) -> None:
+        has_heard_all = all(self.match_index.get(s, 0) > 0 for s in Id if s != self.me)
+        if len(self.logged_members()) == len(Id) or has_heard_all:
+            super().advance_commit(index)
+
+
+class Group"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_buggy", [False, True])
+def test_after_a_change_of_members_the_own_quorums_say_who_may_be_down(tmp_path, is_buggy):
+    text = (DATA / "published_bugs/single_server_change.py").read_text("utf-8")
+    file = tmp_path / f"changing_{is_buggy}.py"
+    file.write_text(text.replace("class Group", NEEDS_REMOVED) if is_buggy else text, "utf-8")
+    model = progress_model(find_models(str(file))[0].model, "a server catches up")
+    asked = progress._ask_own_quorums(model, raft.Id, "commits_new_command")
+    assert not isinstance(check(model), Holds)
+    assert [x.constants["stays_down"] for x in asked] == [1, 2, 3]
+    assert all(isinstance(check(x), Holds) for x in asked) != is_buggy
+
+
 def test_the_kernel_suspects_no_state_of_raft():
     assert list_suspects(choose_instance(raft.MODELS[1]), 500, 0, is_one_decision=False) == []
