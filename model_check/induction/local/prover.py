@@ -105,8 +105,10 @@ class LocalProver:
         facts: Collection[str],
         required: Collection[str],
         report: Callable[[str], None] = lambda _: None,
+        is_hopeless: Callable[[], bool] = bool,
     ) -> LocalResult:
-        """**Errors** TimeoutError."""
+        """The loss of a written fact ends the proof if it ``is_hopeless``. **Errors**
+        TimeoutError."""
         result = LocalResult({*facts})
         implied = {p.name for p in self._obligations.subject.invariants if p.name in required}
         steps = {p.name for p in self._obligations.subject.steps}
@@ -141,7 +143,9 @@ class LocalProver:
                             result.cores.pop((context.name, goal), None)
                         else:
                             cause = self._find_cause(result, context, goal) or causes.get(goal)
-                            is_fatal = goal in (*required, *context.rules)
+                            is_fatal = goal in (*required, *context.rules) or (
+                                goal not in (*self._guesses, *self._of_clauses) and is_hopeless()
+                            )
                             result.lose(Failure(context, goal, cause), is_fatal=is_fatal)
                     if result.failure:
                         return result

@@ -107,16 +107,21 @@ class LocalProof:
         model = replace(model, constants={**model.constants, **limits})
         return Sampler(model, subject.description.theorem, subject.view, subject.description.ids)
 
-    def prove(self, report: Callable[[str], None]) -> bool:
-        """Return whether the goals are proved. **Errors** TimeoutError; SpecError if a run of the
-        code raises an error."""
+    def prove(self, report: Callable[[str], None], has_bug: Callable[[], bool] = bool) -> bool:
+        """Return whether the goals are proved. To fail takes the solver far longer than to succeed,
+        so at the first sign of trouble it asks whether the code ``has_bug``.
+
+        **Errors** TimeoutError; SpecError if a run of the code raises an error.
+        """
         # This refuses a fact without a formula, before a run calls it.
         Obligations(self.subject, [x for x in self.written if is_users(x.function)])
         self.violations = self.sampler.find_violations([*self.facts.values()], RUNS)
         if not self.violations.keys() <= self.facts.keys():
             return False  # a rule is broken
-        self._attempt(report)
-        if self.result.failure and not self._attempt_with_exceptions(report):
+        if self.list_broken() and has_bug():
+            return False
+        self._attempt(report, has_bug)
+        if self.result.failure and (has_bug() or not self._attempt_with_exceptions(report)):
             return False
         for fact in (self.facts[x] for x in sorted(self.result.alive & self.violations.keys())):
             if is_users(fact.function) and not fact.is_guess:
@@ -132,7 +137,14 @@ class LocalProof:
             prove_theorem(self.subject.description, self._settings.jobs)
         return True
 
-    def _attempt(self, report: Callable[[str], None]) -> None:
+    def list_broken(self) -> list[str]:
+        """Return the rules that a sampled run has broken, and then the written facts."""
+        written = {x.name for x in self.written}
+        return [x for x in self.violations if x not in self.facts] + [
+            x for x in self.violations if x in written
+        ]
+
+    def _attempt(self, report: Callable[[str], None], has_bug: Callable[[], bool] = bool) -> None:
         # A written fact stays although it is false: where it fails is the cause of what follows.
         facts = [x for k, x in self.facts.items() if not (x.is_guess and k in self.violations)]
         self.obligations = obligations = Obligations(self.subject, facts)
@@ -150,7 +162,7 @@ class LocalProof:
         earlier = {key: core for key, core in self.result.cores.items() if key[0] != cut}
         self.prover = self._start_prover(earlier=earlier)
         names = [*(x.name for x in obligations.facts), *obligations.built_in, *lemmas]
-        self.result = self.prover.prove(names, (*self.conditions.goals, MIRROR), report)
+        self.result = self.prover.prove(names, (*self.conditions.goals, MIRROR), report, has_bug)
 
     def _attempt_with_exceptions(self, report: Callable[[str], None]) -> bool:
         """After a failure, guess when the lost facts still hold, and return whether that finishes

@@ -53,8 +53,8 @@ def describe_proof(proof: LocalProof) -> LocalReport:
 def describe_failure(proof: LocalProof) -> LocalReport:
     """Describe why a proof has failed. **Errors** SpecError if a run of the code raises one."""
     failure = proof.result.failure
-    if failure is None:  # a sampled run has broken a rule
-        goal = next(x for x in proof.violations if x not in proof.facts)
+    if failure is None:  # a sampled run has broken a rule or a fact
+        goal = proof.list_broken()[0]
         step = proof.violations[goal]
         contexts = proof.list_contexts()
         name = " ".join(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache, partial
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import roles_of
@@ -69,7 +70,11 @@ def _attempt(subject: ProofSubject) -> Outcome | None:
     if not start.proof.instances:
         raise Unsupported("it has no model")
     proof = _begin(subject, start, subject.given.conditions)
-    is_proved = proof.prove(subject.status.report)
+    find_bug = cache(partial(subject.refuter.continue_swarm_search, Refuter.FIRST_TURNS))
+    is_proved = proof.prove(subject.status.report, lambda: find_bug() is not None)
+    if not is_proved and find_bug.cache_info().currsize and (violation := find_bug()):
+        subject.local = describe_failure(proof)
+        return subject.refute(violation)
     may_count = proof.result.failure and proof.subject.has_abstract_quorums
     if may_count and (narrower := assume_majorities(subject)):
         start, proof = narrower, _begin(subject, narrower, generate_obligations(narrower.proof))
