@@ -495,3 +495,29 @@ def test_an_ignored_key_of_a_log_is_a_note(folder):
     code, said = run(folder, "conform log.ndjson")
     assert (code, said.count(f"note: {note}")) == (0, 1), said
     assert json.loads(run(folder, "conform log.ndjson --json")[1])["warnings"] == [note]
+
+
+LOOSE = {
+    "function": "@invariant\ndef small(state) -> bool: return state.n < 1\n",
+    "class": "class small:\n    @invariant\n    def small(self) -> bool: return self.n < 1\n",
+    "model": "small = Model(name='other', protocol=Flip)\n",
+}
+
+
+@pytest.mark.parametrize("kind", LOOSE)
+def test_a_sibling_does_not_excuse_what_no_model_has(tmp_path, kind):
+    (tmp_path / f"flip_{kind}.py").write_text(
+        "from ballotproof import *\n"
+        "class Flip(Protocol):\n"
+        "    n: int\n"
+        "    def init(self) -> None: self.n = 0\n"
+        "    @action\n"
+        "    def flip(self) -> None: self.n = 1 - self.n\n"
+        "    @invariant\n"
+        "    def bounded(self) -> bool: return self.n < 2\n"
+        f"MODELS = [Model(name='one', protocol=Flip)]\n{LOOSE[kind]}",
+        "utf-8",
+    )
+    (tmp_path / "other.py").write_text(f"import flip_{kind} as f\nf.small.small\n", "utf-8")
+    code, said = run(tmp_path, f"check flip_{kind}.py")
+    assert (code, 'WAIVED = {"Flip.small"' in said) == (15, True), said

@@ -70,11 +70,10 @@ def is_misspelt(name: str, inherited: str) -> bool:
 
 
 def _is_used_nearby(name: str, file: str, *, in_siblings: bool = False) -> bool:
-    """Whether the file reads such an attribute. A neighbour, such as a test, may silence a note,
-    but never a gap."""
+    """Whether the file reads such an attribute."""
     reads = (x for x in ast.walk(tree_of(file)) if isinstance(x, ast.Attribute))
     is_read = any(x.attr == name and ast.unparse(x.value) != "super()" for x in reads)
-    return is_read or (in_siblings and is_used_in_sibling_file(rf"\.{name}\b", Path(file)))
+    return is_read or (in_siblings and is_used_in_sibling_file(name, Path(file)))
 
 
 def _is_of_another_feature(role: type[Any], name: str) -> bool:

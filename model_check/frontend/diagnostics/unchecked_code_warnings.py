@@ -6,6 +6,7 @@ import ast
 import os
 import re
 import sys
+from abc import ABC
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -117,11 +118,12 @@ def warn_of_method_errors(model: Model) -> Iterator[Remark]:
         yield from (Gap(x.message, x.span, x.advice) for x in errors.each)
 
 
-def is_used_in_sibling_file(pattern: str, file: Path) -> bool:
-    """Return whether a sibling file, such as a variant or a test, matches ``pattern`` outside a
-    comment. It must also mention this module; otherwise it may be an unrelated copy."""
+def is_used_in_sibling_file(name: str, file: Path) -> bool:
+    """Return whether a sibling file, such as a variant or a test, uses an attribute outside a
+    comment. It must also mention this module; otherwise it may be an unrelated copy. That may
+    silence a note, but never a gap."""
     module = re.compile(rb"\b%s\b" % re.escape(os.fsencode(file.stem)))
-    use = re.compile(pattern.encode())
+    use = re.compile(rb"\.%s\b" % name.encode())
     others = [other for other in file.parent.glob("*.py") if other != file]
     for other in others[:MAX_SIBLING_FILES]:
         with suppress(OSError):  # a folder, an editor's lock file, or no permission
@@ -148,14 +150,13 @@ def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[Remark]
             where = f"is nested in {scope.name}()"
         elif [a.arg for a in node.args.args[:1]] == ["self"]:
             continue  # already reported as a method outside its class
-        elif is_used_in_sibling_file(rf"\b{node.name}\b", Path(file)):
-            continue
         else:
             where = "is outside the class"
         message = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
-        yield Gap(
-            message, name_span(file, node), "make it a method of the protocol", entry=node.name
-        )
+        advice = "make it a method of the protocol"
+        if isinstance(scope, ast.ClassDef):
+            advice += f"; if only other files extend {scope.name}, give it the base `abc.ABC`"
+        yield Gap(message, name_span(file, node), advice, entry=node.name)
 
 
 def _functions_with_scopes(
@@ -196,13 +197,12 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
                 return True
             case _:
                 pass
-    return is_used_in_sibling_file(
-        rf"class \w+\([^)]*\b{node.name}\b|\b{node.name}\.{method}\b", Path(file)
-    )
+    return False
 
 
 def _is_protocol_or_base(cls: type[Any]) -> bool:
-    return is_class(cls, Protocol) or any(map(_is_protocol_or_base, type.__subclasses__(cls)))
+    is_for_others = is_class(cls, Protocol) or ABC in cls.__bases__
+    return is_for_others or any(map(_is_protocol_or_base, type.__subclasses__(cls)))
 
 
 def _warn_of_overrides_changing_decorator(classes: list[type[Any]]) -> Iterator[Remark]:
@@ -253,11 +253,10 @@ def warn_of_unlisted_models(file: str) -> Iterator[Remark]:
             case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(
                 ast.Name(name), _, ast.expr() as value
             ) if name != "MODELS" and _creates_model(value):
-                if not _is_name_read(name, tree) and not is_used_in_sibling_file(
-                    rf"\b{name}\b", Path(file)
-                ):
+                if not _is_name_read(name, tree):
                     message = f"{name} is not in MODELS, so it is not checked"
-                    yield Gap(message, span_in(file, value), "add it to MODELS, or remove it")
+                    advice = "add it to MODELS, or remove it"
+                    yield Gap(message, span_in(file, value), advice, entry=name)
             case ast.For(body=body) if not _is_name_read("MODELS", statement):
                 if not any(isinstance(x, ast.Break) for x in ast.walk(statement)):
                     for x in filter(_is_assignment_to_models_list, body):

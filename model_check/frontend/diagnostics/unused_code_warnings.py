@@ -162,9 +162,7 @@ def _warn_of_unread_fields(protocol: type[Protocol], parts: list[Part]) -> Itera
     )
     for name in [*field_names(protocol), *constants_of(protocol)]:
         owner = next((c for c in classes if name in {*vars(c), *annotated_names(c)}), protocol)
-        if name not in read and not _is_attribute_used_in_sibling_file(
-            name, Path(class_ast(owner)[0])
-        ):
+        if name not in read and not is_used_in_sibling_file(name, Path(class_ast(owner)[0])):
             at = member_span(protocol, name)
             yield Note(f"{name} is never read", at, "use it in a guard or a property, or remove it")
 
@@ -180,7 +178,7 @@ def _warn_of_misspelt_attributes(protocol: type[Protocol], parts: list[Part]) ->
             others = (vars(x) for x in owner.__mro__ if x is not cls)
             for name in sorted(own.difference(used, *others)):
                 meant = [x for x in sorted(inherited - {*vars(cls)}) if is_misspelt(name, x)]
-                if meant and not _is_attribute_used_in_sibling_file(name, Path(class_ast(cls)[0])):
+                if meant:
                     message = f"{name} overrides nothing, and is never read"
                     advice = f"write `{meant[0]}` to override that attribute"
                     yield Mistake(message, member_span(cls, name), advice)
@@ -222,10 +220,10 @@ def _warn_of_uncalled_helpers(protocol: type[Protocol], parts: list[Part]) -> It
             if meant and meant not in vars(cls) and is_users(cls) and is_misspelt(name, meant):
                 yield Mistake(message, at, advice)
             elif is_users(cls) and is_meant_to_run(protocol, cls, name, uncalled):
-                if "@action" in advice and _is_attribute_used_in_sibling_file(name, file):
+                if "@action" in advice and is_used_in_sibling_file(name, file):
                     advice += f"\nif it is only a helper of other files, call it `_{name}`"
                 yield Gap(message, at, advice, entry=name)
-            elif not _is_attribute_used_in_sibling_file(name, file):
+            elif not is_used_in_sibling_file(name, file):
                 yield Note(message, at, advice, urgent=is_users(cls) and advice != "remove it")
 
 
@@ -256,11 +254,6 @@ def _suggest_missing_decorator(method: Function) -> str:
             return "write `@action` above it, or remove it"
         case _:
             return "remove it"
-
-
-def _is_attribute_used_in_sibling_file(name: str, file: Path) -> bool:
-    """Return whether a sibling file uses an attribute of this name."""
-    return is_used_in_sibling_file(rf"\.{name}\b", file)
 
 
 def _attribute_uses(tree: ast.Module) -> Iterator[Part]:
