@@ -46,9 +46,8 @@ ALLOWED = {
     "impl.refine": {"impl", "model_check", "spec"},
 }
 
-USERS_FILES = {"proofs.replicated_log.nodes_raft", "spec.broken.features"}
-"""These have absolute imports, as a user's files do: `prove --write` saves the first, and a reader
-copies the others from the lessons."""
+USERS_FILES = {"spec.broken.features"}
+"""These have absolute imports, like a user's files, since a reader copies them from the lessons."""
 
 
 def within(module: str, part: str) -> bool:

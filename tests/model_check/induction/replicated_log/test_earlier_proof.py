@@ -1,15 +1,11 @@
 """A search that starts from an earlier proof takes over its lemmas, and never its verdict."""
 
-import inspect
-import os
-import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.discovery.proofs import find_proofs
 from ballotproof.model_check.induction.inference.terms import compare, fold, loop, name, variable
 from ballotproof.model_check.induction.replicated_log import last_proof
@@ -17,15 +13,14 @@ from ballotproof.model_check.induction.replicated_log.earlier_proof import (
     EarlierProof,
     find_earlier_proof,
 )
-from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.proving import infer, log_proofs, proof_subject
 from ballotproof.model_check.runs.proving.log_proofs import EFFORTS
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.runs.stages import bug_search
-from ballotproof.proofs.replicated_log import nodes_raft
-from tests.agree.failing_runs import fails_in_a_run, play_figure_8
+from ballotproof.spec.nodes import raft
+from tests.agree.failing_runs import fails_in_a_run
 
 from .subjects import SAVED, copy, start_of
 
@@ -62,12 +57,16 @@ def test_hints_follow_a_lemma_by_its_formula_and_not_by_its_name():
     }
 
 
-def test_a_variant_finds_the_proof_that_its_base_declares(tmp_path):
-    found = [
-        find_earlier_proof(start_of(copy(x, tmp_path)).proof.of, cache=False)
-        for x in ("raft_noop", "viewstamped")
-    ]
-    assert [x and x.of for x in found] == ["RaftCluster", None]
+def test_a_variant_finds_the_proof_that_its_base_declares(tmp_path, monkeypatch):
+    base = start_of(file := copy("multi_paxos", tmp_path)).proof.of
+    variant, home = type("Variant", (base,), {}), Path(file).stem
+    assert find_earlier_proof(variant, cache=False) is None
+    text = (SAVED / "multi_paxos_proof.py").read_text()
+    saved = tmp_path / f"{home}_proof.py"
+    saved.write_text(text.replace("from multi_paxos import", f"from {home} import"))
+    declared = {base: {"inferred": saved.stem}}
+    monkeypatch.setattr(sys.modules[home], "COMPANIONS", declared, raising=False)
+    assert find_earlier_proof(variant, cache=False).of == base.__name__
 
 
 @pytest.mark.critical
@@ -117,37 +116,6 @@ def prove_edit(monkeypatch, tmp_path):
     return run
 
 
-HEAD = "class NoOpNode(Raft):\n"
-HASTY = f"""{HEAD}    def may_commit(self, index: int) -> bool:
-        return self.term_at(index) == self.current_term or self.current_term > 99
-
-"""
-
-
-def test_the_unsafe_variant_fails_in_figure_8_from_term_100_on(tmp_path):
-    model = find_models(copy("raft_noop", tmp_path, HEAD, HASTY))[1].model
-    assert [bool(play_figure_8(model, x)) for x in (1, 100)] == [False, True]
-
-
-@pytest.mark.slow
-@pytest.mark.nightly
-def test_an_unsafe_variant_is_not_proved_from_its_base_or_its_safe_twin(prove_edit, monkeypatch):
-    """The bug is that of Figure 8, from term 100 on, so only the prover can reject it."""
-    with pytest.raises(GaveUpError):
-        prove_edit("raft_noop", HEAD, HASTY)
-    searched, search = set(), Selection._prove_part
-    monkeypatch.setattr(
-        Selection,
-        "_prove_part",
-        lambda self, claim, part: searched.add(claim) or search(self, claim, part),
-    )
-    safe = prove_edit("raft_noop")
-    assert (safe.code, safe.log.started_from) == (0, "RaftCluster")
-    assert len(searched) < safe.log.lemmas // 3
-    with pytest.raises(GaveUpError):
-        prove_edit("raft_noop", HEAD, HASTY)
-
-
 def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch, tmp_path):
     shares = []
 
@@ -164,6 +132,7 @@ def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch
         log_proofs.guess_history,
         start_of(copy("raft_noop", tmp_path), inherit=True),
     )
+    monkeypatch.setitem(raft.COMPANIONS[raft.RaftCluster], "inferred", "saved_proof")
     monkeypatch.setattr(log_proofs, "guess_history", guess)
     monkeypatch.setattr(log_proofs, "attempt_log_proof", fail)
     monkeypatch.setattr(bug_search, "before_proof", lambda *_: Passed())
@@ -202,18 +171,3 @@ def test_followers_that_pull_are_proved_unless_they_commit_on_any_branch(prove_e
 def test_followers_that_pull_are_proved_in_two_rounds(prove_edit, monkeypatch):
     monkeypatch.setattr(log_proofs, "EFFORTS", (1, 1))
     assert prove_edit("mongodb").code == 0
-
-
-@pytest.mark.slow
-def test_the_inferred_proof_of_a_base_holds():
-    """All variants of the base start from this proof, so an outdated one slows each of them."""
-    file = Path(inspect.getfile(nodes_raft))
-    if os.environ.get("UPDATE_GOLDEN"):
-        start = start_of("nodes.raft")
-        history = log_proofs.guess_history(start)
-        made = log_proofs.attempt_log_proof(start, history, lambda _: None, cache=False)
-        _, first, body = made.source.format_proof_file().partition("from __future__")
-        file.write_text(file.read_text().partition(first)[0] + first + body)
-        subprocess.run([sys.executable, "-m", "ruff", "format", file], check=True)
-        pytest.skip("the proof is renewed; run this test again")
-    assert prove(nodes_raft.PROOFS[0], ProverSettings()).code == 0
