@@ -16,8 +16,8 @@ from ..host.simulator.results import Violation
 from ..host.simulator.runs import HURRIED, KINDS, RESTLESS, Kind, run_of
 from ..paxos.multi.server import Options
 from ..raft.config import Config
-from .paxos.checked_simulations import RefinementCheckedSimulation
 from .paxos.simulated_runs import validate_multi_paxos_run
+from .paxos.single_decree import SingleDecreeSimulationRefinement
 from .raft.replication import ReplicationCluster
 from .raft.simulated_runs import validate_raft_run
 from .recorded_runs import RecordingSimulator
@@ -98,14 +98,16 @@ def validate_run(kind: Kind, seed: int) -> tuple[str, Counter[str]]:
     program = simulator.program
     if isinstance(program, MultiPaxosProgram):
         return validate_multi_paxos_run(program, simulator.recorded)
-    try:
-        if not isinstance(program, RaftProgram):
-            name = "paxos.single_decree"
-            return name, RefinementCheckedSimulation(name, kind).run(seed).taken
-        if program.config.pre_vote:
-            return validate_raft_run(program, simulator.recorded)
+    if not isinstance(program, RaftProgram):
+        name = "paxos.single_decree"
+        checker = Stepwise(SingleDecreeSimulationRefinement(len(program.nodes)), whole=True)
+    elif program.config.pre_vote:
+        return validate_raft_run(program, simulator.recorded)
+    else:
+        name = "raft.replication"
         checker = Stepwise(ReplicationCluster(len(program.nodes), 200, 100, 1000))
+    try:
         run.run(checker)
     except Deviates as deviation:
         raise Violation(str(deviation)) from None
-    return "raft.replication", checker.taken
+    return name, checker.taken

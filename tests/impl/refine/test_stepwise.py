@@ -9,18 +9,17 @@ from typing import Any
 import pytest
 
 from ballotproof.impl.core import Persist, Receive
+from ballotproof.impl.host.simulator.multi_paxos import MultiPaxosProgram
 from ballotproof.impl.host.simulator.paxos import PaxosProgram
 from ballotproof.impl.host.simulator.raft import RaftProgram
-from ballotproof.impl.host.simulator.runs import HASTY, KINDS, run_of
+from ballotproof.impl.host.simulator.runs import HASTY, KINDS, TIGHT, Kind, run_of
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.paxos.multi import server
 from ballotproof.impl.raft.config import FIGURE_2
 from ballotproof.impl.raft.messages import AppendReply
-from ballotproof.impl.refine.paxos.checked_simulations import (
-    RefinementCheckedSimulation,
-    list_refinement_checked_simulations,
-)
+from ballotproof.impl.refine.paxos.multi import MultiPaxosSimulationRefinement
+from ballotproof.impl.refine.paxos.single_decree import SingleDecreeSimulationRefinement
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.impl.refine.stepwise import Deviates, Stepwise
 
@@ -84,27 +83,38 @@ def test_a_message_that_nobody_sent() -> None:
 
 
 # ------------------------------------------------------------------------------------- Paxos
-JUDGED = {judged.kind.name: judged for judged in list_refinement_checked_simulations()}
-DECREE = [x for x in JUDGED.values() if x.specification == "paxos.single_decree"]
-MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration"]
+DECREE = [k for k in KINDS if isinstance(k.program(), PaxosProgram)]
+FIXED, GROUPS, *_ = (k for k in KINDS if isinstance(k.program(), MultiPaxosProgram))
+CHANGING = Kind("groups", lambda: MultiPaxosProgram(3, TIGHT, spares=2, stored=True), GROUPS.dose)
+MULTI = [FIXED, CHANGING]  # without compaction, since the specification keeps all
 
 
-@pytest.mark.parametrize(("judged", "runs"), [(DECREE, 6), (MULTI, 2)], ids=["one", "many"])
-def test_every_step_of_paxos(judged: list[RefinementCheckedSimulation], runs: int) -> None:
+def judge_paxos(kind: Kind, seed: int) -> Stepwise:
+    program = kind.program()
+    cluster: Any = SingleDecreeSimulationRefinement(servers := len(program.nodes))
+    if isinstance(program, MultiPaxosProgram):
+        given = {"founders": program.founders, "window": program.options.window}
+        cluster = MultiPaxosSimulationRefinement(servers, **given)
+    run_of(seed, kind).run(there := Stepwise(cluster, whole=True))
+    return there
+
+
+@pytest.mark.parametrize(("kinds", "runs"), [(DECREE, 6), (MULTI, 2)], ids=["one", "many"])
+def test_every_step_of_paxos(kinds: list[Kind], runs: int) -> None:
     """With crashes, lost messages and groups that change."""
     taken: Counter[str] = Counter()
     for seed in range(runs):
-        there = judged[seed % 2].run(seed)
+        there = judge_paxos(kinds[seed % 2], seed)
         assert there.steps > 20
         taken += there.taken
-    assert set(taken) == {*judged[0].make_stepwise_refinement_checker().spec.action_names}
+    assert set(taken) == {*there.spec.action_names}
 
 
-def deviates(judged: RefinementCheckedSimulation) -> Deviates:
+def deviates(kind: Kind) -> Deviates:
     """Of the first runs, one has to deviate."""
     for seed in range(40):
         try:
-            judged.run(seed)
+            judge_paxos(kind, seed)
         except Deviates as wrong:
             return wrong
     pytest.fail("no run deviates")
@@ -137,10 +147,10 @@ def test_a_promise_that_is_sent_before_it_is_stored() -> None:
             core, effects = super().step(core, given)
             return core, tuple(sorted(effects, key=lambda e: isinstance(e, Persist)))
 
-    kind = DECREE[1].kind
+    kind = DECREE[1]
     dose = type(kind.dose)(calls=2, crashes=20, sync=0, longest=50, loss=50, ticks=1500)
     late = type(kind)(kind.name, lambda: Late(5), dose)
-    deviation = deviates(RefinementCheckedSimulation("paxos.single_decree", late)).deviation
+    deviation = deviates(late).deviation
     assert any(event.crash is not None for event in deviation.events)
 
 
