@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
@@ -58,16 +57,15 @@ class Run(NamedTuple):
     steps: Sequence[Step]
 
 
-def sample_runs(models: Sequence[Model], share: float = 1) -> list[Run]:
-    """Return a share of the planned runs, on one to five nodes as far as the assumptions allow."""
+def sample_runs(models: Sequence[Model]) -> list[Run]:
+    """Return the planned runs, on one to five nodes as far as the assumptions allow."""
     sampled = (x for x in models if not (why_not_sampled(x) or needs_whole_states(x)))
     growths, runs = [*map(Growth, sampled)], list[Run]()
     for nodes, work, count in PLAN:
         nearest = sorted(growths, key=lambda x: abs(x.count_nodes(x.written) - nodes))
         if model := next(filter(None, (_instance(x, nodes) for x in nearest)), None):
             with suppress(NotLocal, SpecError):
-                most_work, most_runs = (work, count) if runs else PLAN[0][1:]
-                runs += _sample(model, most_work, math.ceil(share * most_runs))
+                runs += _sample(model, *((work, count) if runs else PLAN[0][1:]))
     return runs
 
 

@@ -26,12 +26,10 @@ __all__ = ["Subject"]
 
 class Subject:
     """A cluster, and the class of its nodes that stores the log. Expressions about a node call it
-    ``self.nodes[s]``. It samples a ``share`` of the usual number of runs."""
+    ``self.nodes[s]``."""
 
-    def __init__(
-        self, cluster: type[Any], models: Sequence[Model], node: type[Any], share: float = 1
-    ) -> None:
-        self.cluster, self._models, self.node, self._share = cluster, models, node, share
+    def __init__(self, cluster: type[Any], models: Sequence[Model], node: type[Any]) -> None:
+        self.cluster, self._models, self.node = cluster, models, node
         self.roles, self.types = roles_of(cluster), node_types(node)
         self.id, self.sorts = self.types.id.__name__, [node_types(x).id for x in self.roles]
         messages = alternatives(description_of(cluster).types.message)
@@ -41,7 +39,7 @@ class Subject:
 
     @cached_property
     def runs(self) -> list[Run]:
-        return sample_runs(self._models, self._share)
+        return sample_runs(self._models)
 
     def places(self, whole: Any = None, server: Term = SERVER, role: Any = None) -> list[Place]:
         """Return the parts of a node."""

@@ -8,5 +8,4 @@ STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS, CONTRACT = (
 PROOF = "proof"
 GIVEN, AGAIN = "trying the given lemmas", "trying the given lemmas again"
 MAJORITIES = "trying the base's lemmas for majorities"
-FROM_BASE = "starting from the base's lemmas"
 THEOREM, ARGUMENT = "applying the theorem of logs", "choosing an argument"

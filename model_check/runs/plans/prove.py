@@ -7,7 +7,7 @@ from collections.abc import Callable
 from ..proving.proof_answer import Proving
 from ..proving.proof_subject import ProofSubject
 from . import stage_modules as stages
-from .names import AGAIN, ARGUMENT, CONTRACT, FROM_BASE, GIVEN, MAJORITIES, PROOF, THEOREM
+from .names import AGAIN, ARGUMENT, CONTRACT, GIVEN, MAJORITIES, PROOF, THEOREM
 from .stage import PROOF_GRACE_S, Outcome, Stage, Turn
 
 PROVE: tuple[Stage[Proving], ...] = (
@@ -34,7 +34,6 @@ FIND_PROOF = (
     _stage("replaying the base's proof", lambda: stages.base_record.run),
     _stage("looking for a bug", lambda: stages.bug_search.before_proof),
     _stage(MAJORITIES, lambda: stages.majorities.run),
-    _stage(FROM_BASE, lambda: stages.log_theorem.start_from_base),
     _stage(THEOREM, lambda: stages.log_theorem.run),
     _stage("generating routine lemmas", lambda: stages.plumbing.run),
     _stage(GIVEN, lambda: stages.given_lemmas.run),

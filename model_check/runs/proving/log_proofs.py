@@ -36,7 +36,6 @@ from .inference_result import MISREADINGS, LogReport
 from .log_failures import explain_open_fact, explain_refutation, explain_stop
 
 __all__ = [
-    "BRIEF_SHARE",
     "describe_misreading",
     "LogAttempt",
     "attempt_log_proof",
@@ -48,8 +47,6 @@ __all__ = [
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
 KEEP_INTERVAL_S = 1.0
-BRIEF_SHARE = 0.25
-"""An earlier proof has most of the lemmas, so a first attempt samples only this share of runs."""
 FEW_MESSAGES = 4
 """With more classes of messages than Paxos has, general inference is likely to take minutes."""
 
@@ -64,15 +61,15 @@ class LogAttempt(NamedTuple):
     """The prover's results for the obligations of the proof."""
 
 
-def guess_history(start: StartingProof, share: float = 1) -> History | None:
+def guess_history(start: StartingProof) -> History | None:
     """Return the history of a cluster that seems to replicate a log, perhaps with a single slot,
-    and None for anything else. It samples a ``share`` of the usual number of runs."""
+    and None for anything else."""
     proof = start.proof
     if not is_cluster(proof.of) or _find_excluded_feature(proof):
         return None
     guesses: list[Callable[[Subject], Meaning | None]] = [guess_slots, guess_whole_log]
     guesses.append(partial(guess_slots, is_single=True))
-    subjects = [Subject(proof.of, start.models, x, share) for x in description_of(proof.of).roles]
+    subjects = [Subject(proof.of, start.models, x) for x in description_of(proof.of).roles]
     for guess, subject in product(guesses, subjects):
         if meaning := guess(subject):
             return History(subject, meaning)
@@ -150,14 +147,12 @@ def attempt_log_proof(
     cache: bool,
     settings: ProverSettings | None = None,
     keep: Callable[[LogReport], object] = lambda _: None,
-    is_brief: bool = False,
 ) -> LogAttempt:
     """Select lemmas for the theorem. ``keep`` gets what is open before each further effort, in case
-    a limit ends that. One that ``is_brief`` makes a single effort, and does not explain a failure.
-    **Errors** those of ``report``."""
+    a limit ends that. **Errors** those of ``report``."""
     try:
         settings = settings or ProverSettings()
-        return _attempt(start, history, report, keep, settings, cache=cache, is_brief=is_brief)
+        return _attempt(start, history, report, keep, settings, cache=cache)
     except MISREADINGS as error:
         lines, reason = (describe_misreading(error),), "the guessed meaning cannot be used"
         return LogAttempt(None, reason, describe_guess(history)._replace(failure=lines))
@@ -171,7 +166,6 @@ def _attempt(
     settings: ProverSettings,
     *,
     cache: bool,
-    is_brief: bool,
 ) -> LogAttempt:
     report("testing lemmas on sampled runs")
     earlier = find_earlier_proof(start.proof.of, cache=cache)
@@ -179,9 +173,7 @@ def _attempt(
     settings = replace(settings, solver="z3", seeds=0, smtlib=None)  # these are for the last check
     if (fact := draft.broken) is not None:
         reason = "as it was read, the protocol is outside the theorem of replicated logs"
-        return LogAttempt(
-            None, reason, said if is_brief else explain_refutation(said, history, fact)
-        )
+        return LogAttempt(None, reason, explain_refutation(said, history, fact))
     selection: Selection | None = None
     failure: LogReport | None = None
     kept_s = -math.inf
@@ -216,8 +208,6 @@ def _attempt(
                 said = said._replace(lemmas=len(names), started_from=earlier.of if earlier else "")
                 closed = selection.hand_over(settings)
                 return LogAttempt(draft.to_source(names, selection.hints()), "", said, closed)
-            if is_brief:
-                return LogAttempt(None, "the earlier lemmas do not suffice", said)
             keep(failure := explain_open_fact(failure or said, history, selection))
     except (TimeoutError, KeyboardInterrupt):
         if selection and failure is None:

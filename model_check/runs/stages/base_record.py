@@ -12,7 +12,6 @@ from dataclasses import replace
 from ...induction.inference.proof_source import ProofSource
 from ...induction.records.files import read_own_record
 from ...induction.solving.prover import TooManyOpenError
-from ...induction.solving.queries import has_counts
 from ..plans.names import MAJORITIES
 from ..plans.stage import NotApplicable, Open, Outcome, Postponed, Turn
 from ..proving.drafts import Draft, Drafts, source_of_lemmas
@@ -32,7 +31,7 @@ def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     record = start.inherited and read_own_record(start.inherited)
     if subject.effort.least or not (record and record.queries):
         return NotApplicable("its base has no record")
-    if MAJORITIES not in turn.earlier and not _base_counts(subject) and counts_votes(subject):
+    if MAJORITIES not in turn.earlier and counts_votes(subject):
         return Postponed("a count may need majorities", MAJORITIES)
     start = replace(start, proof=replace(start.proof, triggers="automatic"))
     source = ProofSource(start, dropped=tuple(subject.given.unused))
@@ -40,9 +39,3 @@ def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     with suppress(TooManyOpenError):
         yield Draft(source, settings, is_shortcut=True)
     return TOO_DIFFERENT
-
-
-def _base_counts(subject: ProofSubject) -> bool:
-    """Whether the base's lemmas already speak of counts, as those about changing members do."""
-    base, lemmas = subject.start.inherited, subject.given.conditions.invariants
-    return base is not None and any(has_counts(x) for x in lemmas if hasattr(base.protocol, x.name))

@@ -1,7 +1,6 @@
 """The stages that apply the theorem of replicated logs to node code.
 
-A variant of a base that has an inferred proof starts from those lemmas. That first attempt samples
-only a quarter of the usual runs; if it fails, it is repeated with all of them.
+A variant of a base that has an inferred proof starts from those lemmas.
 
 If the base has only a written proof, or if the variant has invariants of its own, the written
 lemmas are tried first. If they fail, all are discarded, and a proof of the log is inferred. The
@@ -27,25 +26,18 @@ NO_LOG = NotApplicable("the protocol is not read as a replicated log")
 
 
 @source_of_lemmas
-def start_from_base(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
-    if subject.is_node_code and subject.start.inherited and _fits_inferred_proof(subject):
-        return (yield from _apply_theorem(subject, turn, is_brief=True))
-    return NotApplicable("no base has an inferred proof")
-
-
-@source_of_lemmas
 def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     if GIVEN not in turn.earlier and not _is_quicker(subject):
         return Postponed("the given lemmas are quicker", GIVEN)
     if GIVEN in turn.earlier and AGAIN not in turn.earlier and _awaits_second_try(subject):
         return Postponed("the given lemmas are quicker", AGAIN)
-    return (yield from _apply_theorem(subject, turn, is_brief=False))
+    return (yield from _apply_theorem(subject, turn))
 
 
 def _awaits_second_try(subject: ProofSubject) -> bool:
     """With triggers on positions the second try is short, and some obligations always need it. And
-    a base without an inferred proof may itself be outside the theorem, as an asynchronous disk is;
-    a failure of the theorem then says nothing about the variant."""
+    a base without an inferred proof may itself be outside the theorem, whose failure then
+    says nothing about the variant."""
     if subject.start.proof.triggers == "positions":
         return True
     base = subject.start.inherited
@@ -78,9 +70,8 @@ def _outgrows_base_lemmas(subject: ProofSubject) -> bool:
     return has_new_message_for_log(subject.start.proof.of, subject.start.inherited.of)
 
 
-def _apply_theorem(subject: ProofSubject, turn: Turn, *, is_brief: bool) -> Drafts[Outcome]:
-    """If the theorem fails, its report is the answer unless general inference succeeds. An attempt
-    that ``is_brief`` samples few runs, and leaves any failure to a full one."""
+def _apply_theorem(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
+    """If the theorem fails, its report is the answer unless general inference succeeds."""
     start, report, cache = subject.start, subject.begin_phase, subject.effort.cache
     if not (subject.is_node_code and subject.has_no_lemmas_of_user and start.proof.instances):
         return NO_LOG
@@ -88,11 +79,10 @@ def _apply_theorem(subject: ProofSubject, turn: Turn, *, is_brief: bool) -> Draf
 
     try:
         report("guessing what the fields mean")
-        history = logs.guess_history(start, logs.BRIEF_SHARE if is_brief else 1)
+        history = logs.guess_history(start)
     except MISREADINGS as error:
-        if not is_brief:
-            subject.start = replace(start, note=logs.describe_misreading(error))
-            report(subject.start.note)
+        subject.start = replace(start, note=logs.describe_misreading(error))
+        report(subject.start.note)
         return NO_LOG
     if history is None:
         return NO_LOG
@@ -117,7 +107,6 @@ def _apply_theorem(subject: ProofSubject, turn: Turn, *, is_brief: bool) -> Draf
         cache=cache,
         settings=subject.log_prover_settings,
         keep=lambda log: keep(replace(unproved, log=log)),
-        is_brief=is_brief,
     )
     if log.is_outside and history.meaning.is_single and not start.inherited:
         return NO_LOG  # a register has ballots too
@@ -131,13 +120,11 @@ def _apply_theorem(subject: ProofSubject, turn: Turn, *, is_brief: bool) -> Draf
 
     if source is not None:
         settings = subject.log_prover_settings
-        result = yield Draft(source, settings, closed=closed, is_shortcut=is_brief, finish=finish)
+        result = yield Draft(source, settings, closed=closed, finish=finish)
         reason = "the prover does not confirm the selected lemmas"
         unproved = replace(subject.build_inference_result(source, result), log=log)
         if result.code is not ExitCode.INCONCLUSIVE:
             return subject.conclude(unproved)
-    if is_brief:
-        return Open(reason)
     # The theorem may not even fit the base, whereas its lemmas say what the variant changes.
     of_base = turn.earlier.get(AGAIN)
     failure = (

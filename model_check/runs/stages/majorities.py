@@ -29,9 +29,8 @@ from ...induction.obligations.proof_obligations import VerificationConditions, g
 from ...induction.solving.queries import QueryEncoder
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import SetSort, SubsetSort
-from ..plans.names import FROM_BASE
-from ..plans.stage import NotApplicable, Open, Outcome, Postponed, Turn
+from ...ir.sorts import SetSort
+from ..plans.stage import NotApplicable, Open, Outcome, Turn
 from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.proof_subject import ProofSubject
 
@@ -40,16 +39,12 @@ NO_COUNT = NotApplicable("the variant does not count in place of a quorum")
 
 
 @source_of_lemmas
-def run(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
+def run(subject: ProofSubject, _: Turn) -> Drafts[Outcome]:
     """Try the base's lemmas. The later stages keep the assumption, since they need it too."""
     start, conditions = subject.start, subject.given.conditions
     sorts = [x for x in sorts_of(start.proof.protocol) if issubclass(x, QuorumOf)]
     if not (subject.is_node_code and start.inherited and start.proof.instances) or len(sorts) != 1:
         return NO_COUNT
-    # The theorem of logs fails if the code uses both counts and quorums, and is quicker if not.
-    is_mixed = conditions.original is not None and _uses_quorums(conditions.original)
-    if not is_mixed and FROM_BASE not in turn.earlier:
-        return Postponed("the base's proof may fit as it is", FROM_BASE)
     if not _has_only_majorities(start, sorts[0]):
         return NotApplicable("a model has other quorums than majorities")
     if not assumed_majorities(start.proof.protocol):
@@ -93,14 +88,6 @@ def _declare_majorities(sort: type) -> Override:
 def _as_argument(start: StartingProof) -> StartingProof:
     """The triggers of the base's proof are chosen for its own code, and that prover needs none."""
     return replace(start, proof=replace(start.proof, triggers="automatic"))
-
-
-def _uses_quorums(spec: n.Spec) -> bool:
-    return any(
-        isinstance(e, n.WholeSort) and isinstance(e.of, SubsetSort)
-        for action in spec.actions
-        for e in walk.subexpressions(action.body)
-    )
 
 
 def _list_counting_actions(conditions: VerificationConditions, sort: str) -> list[str]:

@@ -135,7 +135,7 @@ def test_the_stage_assumes_nothing_unless_it_may_and_must(case, tmp_path, monkey
         seen.append([x.name for x in subject.start.overrides])
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(log_theorem, "start_from_base", stop)
+    monkeypatch.setattr(log_theorem, "run", stop)
     safe = DICTATOR.replace("explicit({1})", "at_least(3)")
     given = (STEERING,) if case == "steering" else (commit_by(RULES["median"]), safe)
     code, said = run_here(

@@ -14,12 +14,9 @@ from ballotproof.model_check.induction.replicated_log.earlier_proof import (
     find_earlier_proof,
 )
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
-from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.proving import infer, log_proofs, proof_subject
 from ballotproof.model_check.runs.proving.log_proofs import EFFORTS
 from ballotproof.model_check.runs.proving.prove import prove
-from ballotproof.model_check.runs.stages import bug_search
-from ballotproof.spec.nodes import raft
 from tests.agree.failing_runs import fails_in_a_run
 
 from .subjects import SAVED, copy, start_of
@@ -114,31 +111,6 @@ def prove_edit(monkeypatch, tmp_path):
     monkeypatch.setattr(log_proofs, "EFFORTS", (1,))
     monkeypatch.setattr(proof_subject.Status, "show_once", give_up)
     return run
-
-
-def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch, tmp_path):
-    shares = []
-
-    def guess(_, share):
-        shares.append(share)
-        if share == 1:
-            raise GaveUpError
-        return guess_history(start, share)
-
-    def fail(_, history, *__, **___):
-        return log_proofs.LogAttempt(None, "", log_proofs.describe_guess(history))
-
-    guess_history, start = (
-        log_proofs.guess_history,
-        start_of(copy("raft_noop", tmp_path), inherit=True),
-    )
-    monkeypatch.setitem(raft.COMPANIONS[raft.RaftCluster], "inferred", "saved_proof")
-    monkeypatch.setattr(log_proofs, "guess_history", guess)
-    monkeypatch.setattr(log_proofs, "attempt_log_proof", fail)
-    monkeypatch.setattr(bug_search, "before_proof", lambda *_: Passed())
-    with pytest.raises(GaveUpError):
-        infer.infer_lemmas_and_prove(start, ProverSettings(), cache=False)
-    assert shares == [log_proofs.BRIEF_SHARE, 1]
 
 
 @pytest.mark.slow

@@ -4,8 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from ballotproof.model_check.runs.plans.names import FROM_BASE
-from ballotproof.model_check.runs.plans.stage import NotApplicable, Open, Postponed
+from ballotproof.model_check.runs.plans.stage import NotApplicable, Open
 from ballotproof.model_check.runs.stages import majorities
 from ballotproof.spec.nodes import raft
 
@@ -20,14 +19,12 @@ pytestmark = pytest.mark.critical
         ({}, {}, Concluded(PROVED)),
         ({PROVE: [UNPROVED]}, {}, Open("the base's lemmas do not suffice")),
         ({"start.inherited": None}, {}, majorities.NO_COUNT),
-        ({}, {"_uses_quorums": False}, Postponed("the base's proof may fit as it is", FROM_BASE)),
         ({}, {"has_majorities": False}, NotApplicable("a model has other quorums than majorities")),
         ({}, {"_are_proved": True}, majorities.NO_COUNT),
     ],
 )
 def test_majorities_are_assumed_only_where_they_fit(script, answers, outcome, monkeypatch):
     defaults = {"has_majorities": True, "assumed_majorities": (), "_are_proved": False}
-    defaults |= {"_uses_quorums": True}
     defaults |= {"_list_counting_actions": [], "quorum_tests_of": [], "_as_argument": None}
     stub(monkeypatch, majorities, with_overrides=None, **defaults | answers)
     variant = {"start.inherited": Mock(), "start.overrides": [], "start.models": []}

@@ -36,7 +36,6 @@ from .scripted import (
     BUG,
     EMPTY,
     MODELS,
-    OBLIGATION,
     PROVE,
     PROVED,
     REFUTED,
@@ -285,11 +284,8 @@ def test_a_bug_is_looked_for_around_the_theorem(answers, theorem):
     assert log_theorem.run(subject, new_turn(AFTER_GIVEN)) == REFUTED
 
 
-def test_a_brief_attempt_leaves_its_failure_to_a_full_one(theorem):
+def test_a_failure_of_the_theorem_is_kept(theorem):
     theorem(attempt_log_proof=STUCK)
-    assert log_theorem.start_from_base(proof_subject(VARIANT), new_turn()) == Open(
-        "a lemma is missing"
-    )
     assert log_theorem.run(proof_subject(), new_turn(AFTER_GIVEN)).value.is_exhausted
 
 
@@ -306,21 +302,18 @@ def test_the_theorem_is_not_blamed_where_there_is_no_log(answers, theorem):
     assert log_theorem.run(proof_subject(), new_turn(AFTER_GIVEN)) is log_theorem.NO_LOG
 
 
-@pytest.mark.parametrize(("is_brief", "note"), [(True, ""), (False, "misread")])
-def test_only_a_full_attempt_tells_of_a_misreading(is_brief, note, theorem, monkeypatch):
+def test_a_misreading_is_told(theorem, monkeypatch):
     theorem(describe_misreading="misread")
     log_proofs.guess_history.side_effect = MISREADINGS[0].__new__(MISREADINGS[0])
     monkeypatch.setattr(log_theorem, "replace", lambda _, note: Mock(note=note))
     subject = proof_subject(VARIANT)
-    stage = log_theorem.start_from_base if is_brief else log_theorem.run
-    assert stage(subject, new_turn()) is log_theorem.NO_LOG
-    assert subject.start.note == note
+    assert log_theorem.run(subject, new_turn()) is log_theorem.NO_LOG
+    assert subject.start.note == "misread"
 
 
 @pytest.mark.usefixtures("theorem")
-@pytest.mark.parametrize("stage", [log_theorem.start_from_base, log_theorem.run])
-def test_the_theorem_comes_first_if_the_base_has_an_inferred_proof(stage):
-    script = VARIANT | {PROVE: [PROVED]}
+def test_the_theorem_comes_first_if_the_base_has_an_inferred_proof():
+    script, stage = VARIANT | {PROVE: [PROVED]}, log_theorem.run
     assert stage(proof_subject(script), new_turn()) == Concluded(PROVED)
     assert isinstance(stage(proof_subject(), new_turn()), NotApplicable)
 
@@ -339,7 +332,7 @@ def test_the_theorem_waits_for_lemmas_that_are_quicker(triggers, earlier, until)
 def test_the_theorem_waits_for_a_second_try_unless_it_is_known_to_fit_the_base(
     inferred, monkeypatch
 ):
-    """Otherwise a variant of `AsyncDisk` is told of a fact that its base breaks too."""
+    """Otherwise a variant is told of a fact that its base breaks too."""
     stub(monkeypatch, log_theorem, companions_of=Mock(inferred=inferred))
     subject = proof_subject(VARIANT | {"is_variant_of_log": True, PROVE: [PROVED]})
     outcome = log_theorem.run(subject, new_turn({GIVEN: Passed()}))
@@ -366,7 +359,6 @@ def test_routine_lemmas_are_generated_only_for_node_code():
     [
         ({}, ["query"], [MAJORITIES], Concluded(PROVED)),
         ({}, ["query"], [], Postponed("a count may need majorities", MAJORITIES)),
-        ({LEMMAS: [OBLIGATION]}, ["query"], [], Concluded(PROVED)),
         ({}, [], [MAJORITIES], NotApplicable("its base has no record")),
         ({"effort.least": True}, ["query"], [], NotApplicable("its base has no record")),
     ],
@@ -374,11 +366,9 @@ def test_routine_lemmas_are_generated_only_for_node_code():
 def test_the_record_of_a_base_is_tried_after_majorities(
     script, queries, earlier, outcome, monkeypatch
 ):
-    """A base whose own lemmas count need not wait for them."""
     stub(monkeypatch, base_record, read_own_record=Mock(queries=queries), counts_votes=True)
-    stub(monkeypatch, base_record, replace=Mock(), has_counts=True)
+    stub(monkeypatch, base_record, replace=Mock())
     variant = VARIANT | {"is_variant_of_log": True, "effort.least": False, PROVE: [PROVED]}
-    variant[LEMMAS] = []
     turn = new_turn(dict.fromkeys(earlier, Passed()))
     assert base_record.run(proof_subject(variant | script), turn) == outcome
 
