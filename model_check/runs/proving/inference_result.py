@@ -63,6 +63,8 @@ class LocalReport(NamedTuple):
     unproved: Mapping[str, str] = {}
     """The user's facts that are left out, each with its place and a step that may break it."""
     failure: tuple[str, ...] = ()
+    heading: int = 1
+    """How many of these lines name the handler and what it breaks. The others show an example."""
     trail: Sequence[tuple[str, tuple[Any, ...]]] = ()
     """The actions and arguments of a run of the code that has the failure, if one is known."""
     is_quiet: bool = False

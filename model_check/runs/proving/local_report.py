@@ -70,9 +70,11 @@ def describe_failure(proof: LocalProof) -> LocalReport:
         timer = f"{name} {step.arguments.get('timer')}"
         context = next((x for x in contexts if x.name in (name, timer)), None)
         lines = [*_explain(proof, context, name if context is None else context.name, goal)]
-        return LocalReport(failure=(*lines, *_show_step(step)), trail=step.trail)
+        said = (*lines, *_show_step(step))
+        return LocalReport(failure=said, heading=len(lines), trail=step.trail)
     root, *later = failure.list_chain()
     lines = [*_explain(proof, root.context, root.context.name, root.goal)]
+    heading = len(lines)
     if root.goal == DEFINED and (span := proof.prover.find_error(root.context, proof.result.alive)):
         lines[0] += f" at {span}"
     chain = [x.goal for x in (root, *later)]
@@ -86,7 +88,8 @@ def describe_failure(proof: LocalProof) -> LocalReport:
         f"without that fact, {_state_claim(proof, x.context.name, x.goal)}" for x in later[:1]
     )
     trails = [proof.violations[x].trail for x in chain if x in proof.violations]
-    return LocalReport(failure=tuple(lines), trail=trails[-1] if trails else ())  # the most harmful
+    trail = trails[-1] if trails else ()  # the most harmful
+    return LocalReport(failure=tuple(lines), heading=heading, trail=trail)
 
 
 def _list_lost_exceptions(proof: LocalProof, root: Failure) -> Iterator[str]:

@@ -125,8 +125,8 @@ def format_local_failure(answer: ProofAnswer, *, details: bool = False) -> Itera
     """Name the handler that may break a rule. Beside a violation, its step is not shown again."""
     local = answer.inference and answer.inference.local
     if local and answer.code is not ExitCode.HOLDS and (details or not local.is_quiet):
-        lines = local.failure[: 2 if answer.result.witnesses.broken and not details else None]
-        for line in lines:
+        is_brief = answer.result.witnesses.broken and not details
+        for line in local.failure[: local.heading if is_brief else None]:
             text = line.lstrip()
             yield from _fit([text], None, "  " + " " * (len(line) - len(text)))
 
@@ -389,7 +389,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
             yield "  one, check a `Model` in `MODELS` with its sizes and the proof's `fairness`."
     else:
         if answer.cti or all(r.reason.startswith(NOT_INDUCTIVE) for r in asked):
-            yield "  A lemma may be missing; `--bounded` says whether such a state is reachable."
+            yield "  A lemma may be missing; `--bounded` searches this model for a run to that state."
         else:
             yield "  Such a proof obligation is neither proved nor refuted; try `--bounded`."
         yield f"  next: `{prove} --auto` looks for lemmas"

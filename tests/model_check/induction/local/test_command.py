@@ -11,6 +11,7 @@ from ballotproof.model_check.induction.local.facts import Fact, Subject
 from ballotproof.model_check.induction.local.obligations import DEFINED
 from ballotproof.model_check.induction.local.solver import Solver
 from ballotproof.model_check.induction.validation import branches
+from ballotproof.model_check.runs.proving.local_report import describe_failure
 from ballotproof.model_check.runs.proving.refutation import Refuter
 from ballotproof.spec.lang.reflection_cache import caching_reflection
 
@@ -167,6 +168,17 @@ def test_the_search_goes_on_from_a_run_that_breaks_a_rule(tmp_path, monkeypatch)
     file = write(tmp_path, f"class Forgets(Raft):\n    {method}")
     code, said = run_here(["prove", file.name], tmp_path)
     assert (code, "a restart may break the rule stored_entries_stay" in said) == (12, True), said
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_bug", [True, False])
+def test_a_known_bug_ends_the_proof_at_the_first_fact_that_it_breaks(tmp_path, has_bug):
+    file = write(tmp_path, "class Fickle(Raft):\n    voted_for: Id | None = None")
+    with caching_reflection():
+        proof = begin(file)
+        assert not proof.prove(lambda _: None, lambda: has_bug)
+        assert "a restart may break the fact vote_remembered" in describe_failure(proof).failure[0]
+    assert ("vote_remembered" in proof.result.lost) != has_bug
 
 
 @pytest.mark.slow
