@@ -41,8 +41,8 @@ CALL_TINT, LEASE_TINTS = "2F6FC4", ("2E9E5B", "F0B44C", "B07FD6")
 MOST_FIELDS = 3
 """The number of fields that are shown if there is no log. Beside a log, one is shown."""
 MOST_OWN_FIELDS, MOST_SLOTS = 2, 8
-"""So many of a variant's own fields come on top, and a dict is drawn as cells if its keys span at
-most so many slots."""
+"""The most fields of a variant's own that are added, and the most slots that the keys of a dict may
+span if it is drawn as cells."""
 
 
 class Label(NamedTuple):

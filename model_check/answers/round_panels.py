@@ -93,7 +93,7 @@ class RoundPanels:
         """Name what the rounds leave out, other than fields that never change."""
         starts = sum(map(self._is_idle_start, range(1, len(self._steps) + 1)))
         lost = self._run.count_undelivered()
-        said = [f"{starts} start{'s' * (starts > 1)}"] if starts else []
+        said = [f"the start of {starts} node{'s' * (starts > 1)}"] if starts else []
         if self._skipped:
             said.append(f"{len(self._skipped)} other steps")
         if self._focus is not Focus.EVERYTHING:

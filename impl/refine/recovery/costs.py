@@ -53,7 +53,7 @@ timeout is the longest delay of any timer, but at least the third."""
 COMMANDS, CRASHES = 21, 200
 """The samples of a median, and those of the 99th percentile."""
 ELECTIONS = 60
-"""So many clusters are started, at most, until the first node happens to lead one."""
+"""The most clusters that are started until the first node happens to lead one."""
 MOST_STEPS = 500_000
 """This ends code that never stops sending. Raft on five nodes takes about 20,000."""
 
@@ -195,7 +195,7 @@ class _Experiments:
     """Each experiment forks one settled cluster. Use it inside the model's universe."""
 
     def __init__(self, model: Model, elections: int) -> None:
-        """Of so many ``elections``, the one with the first leader counts."""
+        """Of several ``elections``, the one that the lowest node wins counts."""
         self._rng, self._reader = Random(0), _find_reader(model)
         clusters = []
         for seed in range(elections):

@@ -28,7 +28,7 @@ MOST_IGNORED, MOST_CHARACTERS, LONGEST_VALUE = 3, 24, 200
 up to this length."""
 TO_EXEMPT = "write `contract = dataclasses.replace(BASE.contract, stores_log=lambda node: ...)`"
 MOST_CHANGES = 6
-"""So many requests that name a node are listed."""
+"""The most requests that name a node which a report lists."""
 
 
 class Stall(NamedTuple):

@@ -168,7 +168,7 @@ class _Explainer:
         if not all(account.is_fair for account in accounts):
             raise InternalError(f"the behaviour that breaks {claim.name} is not fair")
         if not assumed:
-            yield "no fairness is assumed, so a behaviour may stop anywhere; give the model some"
+            yield "no fairness is assumed, so a behaviour may stop anywhere; add some to the model"
         yield from map(self._explain_condition, accounts[:MOST_REASONS])
         if len(accounts) > MOST_REASONS:
             yield f"and fair to {len(accounts) - MOST_REASONS} more"

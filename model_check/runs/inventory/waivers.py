@@ -41,7 +41,8 @@ class Waivers(NamedTuple):
     def _apply(self, gap: Gap) -> Remark:
         entry = f"{self.owner}.{gap.entry}" if self.owner and "." not in gap.entry else gap.entry
         if entry in self.reasons:
-            return Waiver(f"{entry}: {self.reasons[entry]}", entry=entry)
+            accepted = f"the file accepts this gap: {gap.message}"
+            return Waiver(f"{entry}: {self.reasons[entry]}", advice=accepted, entry=entry)
         line = f'WAIVED = {{"{entry}": "why"}}' if self.owner else rf"\* WAIVED {entry}: why"
         advice = f"{gap.advice}\nto accept the gap, write `{line}`"
         return replace(gap, advice=advice.lstrip(), entry=entry)

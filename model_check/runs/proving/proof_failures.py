@@ -389,7 +389,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
             yield "  one, check a `Model` in `MODELS` with its sizes and the proof's `fairness`."
     else:
         if answer.cti or all(r.reason.startswith(NOT_INDUCTIVE) for r in asked):
-            yield "  A lemma may be missing; `--bounded` searches this model for a run to that state."
+            yield "  A lemma may be missing; `--bounded` looks for a run that reaches that state."
         else:
             yield "  Such a proof obligation is neither proved nor refuted; try `--bounded`."
         yield f"  next: `{prove} --auto` looks for lemmas"

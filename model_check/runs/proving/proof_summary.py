@@ -50,7 +50,7 @@ def report_theorem(
         said.append(f"It refines {join_names(scope.refines)}.")
     said += _state_faults(answer, scope), _state_assumptions(answer, scope)
     kinds = {name: x for name, x in scope.left_out.items() if x != "reachable"}
-    others = ["the refinement " * (x == "refinement") + name for name, x in kinds.items()]
+    others = ["the refinement mapping " * (x == "refinement") + name for name, x in kinds.items()]
     lines = (x for record in answer.stages for x in record.covered)
     others += ["liveness"] * any(isinstance(x, Detail) and x.is_of_liveness for x in lines)
     file, steps = answer.found.module.partition("::")[0], list[str]()

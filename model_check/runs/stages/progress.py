@@ -54,7 +54,7 @@ MOST_WALL_S = 300.0
 STAGE = "models of progress"
 NO_GOAL = 'the file states no goal, such as `PROGRESS = "apply"`'
 GOALS = ("apply", "reply", "output")
-OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
+OPT_OUT = "if it is meant to stall, `PROGRESS = False` in the file turns the liveness tests off"
 TO_ACCEPT = "to accept that, write `PROGRESS = False` in the file"
 ROLLS_BACK = "nodes may roll back for ever"
 

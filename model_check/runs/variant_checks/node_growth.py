@@ -391,8 +391,7 @@ class NodeGrowth:
         if needs:
             notes = [
                 f"this run goes beyond your models: it needs {', '.join(needs)}",
-                "if your system rules that out, write an @assumption or @constraint(assumed=True); "
-                "see --no-grow",
+                "if your system rules that out, write an @assumption or @constraint(assumed=True)",
             ]
         notes.append(self._format_replay(origin, model, flags))
         found = replace(origin, model=replace(model, name=LARGER_INSTANCE))
