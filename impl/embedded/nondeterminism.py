@@ -44,7 +44,7 @@ PASS_IT = (
     "which differs on each replica; use command_time() or command_random() of ballotproof.raft, or "
     "pass the value as an argument"
 )
-SORT_IT = "but the order of a set differs on each replica; use min() or sorted()"
+SORT_IT = "but the order of a set differs on each replica; use sorted()"
 HASH_ADVICE = "which differs on each replica for a string; use zlib.crc32 or hashlib"
 ID_ADVICE = "which differs on each replica; number the objects with a counter in the state"
 INPUTS_NEEDED = (
@@ -53,7 +53,7 @@ INPUTS_NEEDED = (
 )  # fmt: skip
 """With fewer arguments, these read the clock or take a random seed."""
 ORDER_READERS = ("list", "tuple", "iter", "enumerate", "deque", "zip", "str", "repr")
-ORDER_IGNORERS = ("sorted", "set", "frozenset", "len", "min", "max")
+ORDER_IGNORERS = ("sorted", "set", "frozenset", "len", "min", "max", "startswith", "endswith")
 SET_METHODS = ("copy", "difference", "intersection", "symmetric_difference", "union")
 VIEWS = (".keys()", ".items()")
 """An operator on these views of a dict gives a set."""
@@ -170,8 +170,37 @@ def name_constant_sets(tree: ast.AST, evaluate: Callable[[ast.expr], object]) ->
     }
 
 
-def shows_order(x: ast.AST, sets: Collection[str]) -> bool:
-    return any(_is_set(over, sets) for over in _list_ordered_sources(x))
+def shows_order(statement: ast.AST, sets: Collection[str]) -> bool:
+    """Whether a statement makes a sequence in the order of a set."""
+    if isinstance(statement, ast.For):
+        return _is_set(statement.iter, sets) and any(_list_extended(statement))
+    unordered, parts = {*_list_unordered_uses(statement)}, [*ast.walk(statement)]
+    made = (x for x in parts if x not in unordered and not isinstance(x, ast.DictComp))
+    return any(
+        any(_is_set(over, sets) for over in _list_ordered_sources(x))
+        or (isinstance(x, ast.Call) and _reads_order(x, sets))
+        for x in made
+    )
+
+
+def _list_extended(loop: ast.For) -> Iterator[str]:
+    for x in ast.walk(loop):
+        match x:
+            case ast.Call(ast.Attribute(ast.Name(name), "append" | "extend" | "insert")):
+                yield name
+            case _:
+                pass
+
+
+def _list_ordered_locals(tree: ast.AST, sets: Collection[str]) -> Iterator[ast.expr]:
+    """Yield the sets in whose order a local list is made, if it is returned or stored unsorted."""
+    nodes = [*ast.walk(tree)]
+    made = [(n, x.iter) for x in nodes if isinstance(x, ast.For) for n in _list_extended(x)]
+    made += ((n, y) for n, x in _list_locals(tree).items() for y in _list_ordered_sources(x))
+    called = {ast.unparse(x.func) for x in nodes if isinstance(x, ast.Call)}
+    kept = (x.value for x in nodes if isinstance(x, ast.Return | ast.Assign))
+    names = {x.id for x in kept if isinstance(x, ast.Name) and _list_locals(tree).get(x.id)}
+    yield from (x for n, x in made if n in names and f"{n}.sort" not in called and _is_set(x, sets))
 
 
 def _name_sets(tree: ast.AST, known: Collection[str]) -> set[str]:
@@ -188,6 +217,8 @@ def _list_ordered_sources(x: ast.AST | None) -> list[ast.expr]:
     match x:
         case ast.ListComp(_, loops) | ast.DictComp(_, _, loops):
             return [loop.iter for loop in loops]
+        case ast.JoinedStr(parts):
+            return [x.value for x in parts if isinstance(x, ast.FormattedValue)]
         case ast.List(items) | ast.Tuple(items):
             return [item.value for item in items if isinstance(item, ast.Starred)]
         case ast.Call(ast.Name("list" | "tuple"), [ast.GeneratorExp(_, loops)]):
@@ -220,6 +251,7 @@ def _keeps_order(x: ast.AST) -> bool:
 
 def _list_ordered_loops(tree: ast.AST, sets: Collection[str]) -> Iterator[ast.expr]:
     """Yield the sets whose order a loop or an expression stores or returns."""
+    yield from _list_ordered_locals(tree, sets)
     for x in ast.walk(tree):
         match x:
             case ast.For(iter=over) if _is_set(over, sets) and any(map(_keeps_order, ast.walk(x))):
@@ -238,10 +270,13 @@ def _list_ordered_loops(tree: ast.AST, sets: Collection[str]) -> Iterator[ast.ex
 
 def _list_unordered_uses(tree: ast.AST) -> Iterator[ast.expr]:
     """Yield the operands whose order does not matter, or which a loop may only have copied."""
+    text = ast.unparse(tree)
     for x in ast.walk(tree):
         if isinstance(x, ast.For):
             yield x.iter
-        elif isinstance(x, ast.Call) and ast.unparse(x.func) in ORDER_IGNORERS:
+        elif isinstance(x, ast.Assign) and f"{ast.unparse(x.targets[0])}.sort(" in text:
+            yield x.value
+        elif isinstance(x, ast.Call) and ast.unparse(x.func).split(".")[-1] in ORDER_IGNORERS:
             yield from x.args
 
 

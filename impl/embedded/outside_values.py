@@ -53,6 +53,9 @@ FILE_READERS = frozenset({
     "rglob",
 })  # fmt: skip
 """Methods of a path. Few expressions show their type, so these are known by name."""
+OUTSIDE_MODULES = ("subprocess", "tarfile", "zipfile")
+LOADERS = ("configure", "from_", "load", "read", "reload")
+"""How the methods begin by which an object of settings fills itself."""
 CONSTRUCTORS = ("__init__", "__post_init__")
 LONGEST_PATH = 4
 """A loop such as ``x = x.next`` would otherwise never end."""
@@ -71,6 +74,17 @@ def _split(x: ast.AST) -> tuple[ast.AST, Path]:
             return x, ()
 
 
+def _find_changed(call: ast.Call) -> ast.expr | None:
+    """Return what a call changes, as far as its name tells."""
+    match call:
+        case ast.Call(ast.Name("setattr" | "shuffle") | ast.Attribute(_, "shuffle"), [owner, *_]):
+            return owner
+        case ast.Call(ast.Attribute(owner, name)) if name in MUTATORS or name.startswith(LOADERS):
+            return owner
+        case _:
+            return None
+
+
 class _Module:
     """The syntax tree of a module, and what is assigned to each name of each scope in it."""
 
@@ -80,6 +94,7 @@ class _Module:
         self.names = defaultdict[ast.AST, set[str]](set)
         self.functions: dict[tuple[int, str], list[ast.AST]] = defaultdict(list)
         self.classes: dict[str, list[ast.AST]] = defaultdict(list)
+        self.calls: dict[str, list[ast.Call]] = defaultdict(list)
         written = [x for node in self.parents for x in self._list_writes(node)]
         outer = [x for x in self.parents if isinstance(x, ast.Global | ast.Nonlocal)]
         for name, place, path, _ in written:
@@ -98,7 +113,9 @@ class _Module:
                 ctx=ast.Store()
             ):  # fmt: skip
                 yield from self._list_changes(x, self._find_assigned(x))
-            case ast.Expr(ast.Call(ast.Attribute(owner, method)) as call) if method in MUTATORS:
+            case ast.Call(called):
+                self.calls[ast.unparse(called)].append(x)
+            case ast.Expr(ast.Call() as call) if owner := _find_changed(call):
                 changes = self._list_changes(owner, call)
                 yield from ((name, at, path or (), value) for name, at, path, value in changes)
             case ast.alias(name, asname):
@@ -139,8 +156,24 @@ class _Module:
         if isinstance(root, ast.Name) and value is not None:
             yield root.id, root, None if root is target else path, value
             while target is not self.tree:
-                if isinstance(target := self.parents[target], ast.If):
-                    yield root.id, root, path, target.test
+                if isinstance(target := self.parents[target], ast.If | ast.Match):
+                    yield root.id, root, path, next(ast.iter_child_nodes(target))
+
+    def list_settings(self, parameter: ast.arg) -> Iterator[ast.AST]:
+        """Yield the arguments of each call, if the parameter's function assigns globals."""
+        owner = self._find_enclosing(parameter)
+        if isinstance(owner, ast.FunctionDef) and ast.Global in map(type, owner.body):
+            yield from (y for x in self.calls[owner.name] for y in (*x.args, *x.keywords))
+
+    def find_lasting_write(self, value: ast.AST) -> ast.stmt | None:
+        """Return the statement that gives a value to a global or an attribute, unless the module
+        sorts that later."""
+        if not isinstance(x := self.parents.get(value), ast.For | ast.Assign | ast.AnnAssign):
+            return None
+        if isinstance(self._find_enclosing(x), Function) and not ast.unparse(x).startswith("self."):
+            return None
+        names = (ast.unparse(y) for y in ast.walk(x) if isinstance(y, ast.Name | ast.Attribute))
+        return None if any(self.calls.get(f"{name}.sort") for name in names) else x
 
     def _find_enclosing(self, x: ast.AST) -> ast.AST:
         while x is not self.tree and not isinstance(x := self.parents[x], Function | ast.ClassDef):
@@ -217,27 +250,32 @@ class _Slicer:
                     called = root.func
                 if ast.unparse(root) == "self" and (path := _split(called)[1]):
                     return isinstance(getattr(self.kind, str(path[0]), None), Logger)
+                if re.fullmatch(r"_?log(ger)?\.(debug|info|warning|error)", ast.unparse(called)):
+                    return True
                 if isinstance(value := place.evaluate(root), ModuleType):
                     return value.__name__ in ("logging", "warnings", "sys")
                 return value is print or not (value is None or callable(value))
             case _:
                 return False
 
-    def reads_file(self, called: object, x: ast.Call) -> bool:
+    def reads_file(self, place: _Place, called: object, x: ast.Call) -> bool:
         """Whether a call reads a file. One that opens it only to write passes nothing on."""
         options = [*x.args[called is open :], *(keyword.value for keyword in x.keywords)]
         if any(re.fullmatch("'[wax][bt]?'", ast.unparse(mode)) for mode in options):
             return False
         if isinstance(x.func, ast.Attribute) and x.func.attr in FILE_READERS:
-            return x.func.attr not in self.method_names
+            owner = x.func.value
+            is_path = "Path(" in ast.unparse(owner) or isinstance(
+                place.evaluate(owner), os.PathLike
+            )
+            return is_path or x.func.attr not in self.method_names
         return called is open
 
     def follow(self, place: _Place) -> Iterator[_Place | None]:
         x, path = place.node, place.path
-        if isinstance(place.module.parents.get(x), ast.Assign | ast.AnnAssign) and shows_order(
-            x, name_constant_sets(x, place.evaluate)
-        ):
-            yield None
+        if statement := place.module.find_lasting_write(x):
+            if shows_order(statement, name_constant_sets(x, place.evaluate)):
+                yield None
         match x:
             case ast.Attribute() | ast.Subscript(_, ast.Constant()):
                 root, steps = _split(x)
@@ -257,7 +295,9 @@ class _Slicer:
                 place.module.find_scope(name, x) is not place.module.tree
             ):
                 pass  # a local variable counts where it is read
-            case ast.arg() | ast.ClassDef() | ast.Import() | ast.ImportFrom():
+            case ast.arg():
+                yield from map(place.at, place.module.list_settings(x))
+            case ast.ClassDef() | ast.Import() | ast.ImportFrom():
                 pass
             case _ if not self.is_log(place, x):
                 yield from map(place.at, ast.iter_child_nodes(x))
@@ -292,6 +332,7 @@ class _Slicer:
     def follow_value(self, value: Any, path: Path) -> Iterator[_Place | None]:
         """Follow an object that exists. Only source text shows where a number came from."""
         is_environment = value is os.environ or value is sys.argv
+        is_environment |= callable(value) and getattr(value, "__module__", "") in OUTSIDE_MODULES
         if is_environment or is_nondeterministic(value) or name_routine(value) in ENVIRONMENT:
             yield None
         elif inspect.isroutine(value):
@@ -322,7 +363,7 @@ class _Slicer:
     def follow_call(self, place: _Place, x: ast.Call) -> Iterator[_Place | None]:
         called, path = place.evaluate(x.func), place.path
         differs = called is not hash and differs_between_replicas(called, x)
-        if differs or self.reads_file(called, x):
+        if differs or self.reads_file(place, called, x):
             yield None
         fields = _list_field_names(called) if is_record_or_enum_class(called) else []
         given: dict[object, ast.expr] = dict(zip(fields, x.args, strict=False))

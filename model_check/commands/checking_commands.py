@@ -342,8 +342,8 @@ def resume(folder: str, **given: Any) -> int:
 
     The final counts are those of an uninterrupted search, whatever stopped it and whatever the
     number of threads. Earlier limits apply unless you give new ones. --max-states counts across
-    runs, and is dropped once it has been reached; --time counts this run only. DIR is emptied when
-    the check is complete.
+    runs, and is dropped once it has been reached; --time counts this run only. The checkpoint is
+    removed when the check is complete.
 
     \b
     Examples:
