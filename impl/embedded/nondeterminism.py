@@ -16,6 +16,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
+from datetime import datetime
 from functools import lru_cache, partial
 from random import Random, SystemRandom
 from types import FunctionType
@@ -45,13 +46,16 @@ PASS_IT = (
     "pass the value as an argument"
 )
 SORT_IT = "but the order of a set differs on each replica; use sorted()"
-HASH_ADVICE = "which differs on each replica for a string; use zlib.crc32 or hashlib"
+ADVICE = {
+    "hash": "which differs on each replica for a string; use zlib.crc32 or hashlib",
+    "fromtimestamp": "whose time zone may differ on each replica; add `tz=datetime.UTC`",
+}
 ID_ADVICE = "which differs on each replica; number the objects with a counter in the state"
 INPUTS_NEEDED = (
     (Random, 1), (time.localtime, 1), (time.gmtime, 1), (time.ctime, 1), (time.asctime, 1),
-    (time.strftime, 2),
+    (time.strftime, 2), (datetime.fromtimestamp, 2),
 )  # fmt: skip
-"""With fewer arguments, these read the clock or take a random seed."""
+"""With fewer arguments, these read the clock or the time zone, or take a random seed."""
 ORDER_READERS = ("list", "tuple", "iter", "enumerate", "deque", "zip", "str", "repr")
 ORDER_IGNORERS = ("sorted", "set", "frozenset", "len", "min", "max", "startswith", "endswith")
 SET_METHODS = ("copy", "difference", "intersection", "symmetric_difference", "union")
@@ -119,7 +123,9 @@ def differs_between_replicas(called: object, call: ast.Call) -> bool:
     if isinstance(called, FunctionType) and called.__name__ == "<lambda>":
         return _is_random_factory(called)
     given = len(call.args) + len(call.keywords)
-    lacks_input = any(called is x and given < least for x, least in INPUTS_NEEDED)
+    lacks_input = any(
+        callable(called) and called == x and given < least for x, least in INPUTS_NEEDED
+    )
     return lacks_input or called is hash or called is SystemRandom or is_nondeterministic(called)
 
 
@@ -141,6 +147,9 @@ def _reads_order(call: ast.Call, sets: Collection[str]) -> bool:
             return ast.unparse(x) in sets
         case ast.Call(ast.Attribute(ast.Constant(), "join"), [x]):
             return ast.unparse(x) in sets
+        case ast.Call(ast.Name("min" | "max"), [x], [*options]):  # a tuple is taken to break ties
+            keys = (getattr(y.value, "body", y.value) for y in options if y.arg == "key")
+            return ast.unparse(x) in sets and any(not isinstance(y, ast.Tuple) for y in keys)
         case ast.Call(ast.Name(reader), given):
             return reader in ORDER_READERS and any(ast.unparse(x) in sets for x in given)
         case _:
@@ -230,8 +239,8 @@ def _list_ordered_sources(x: ast.AST | None) -> list[ast.expr]:
             | ast.Call(ast.Attribute(_, "fromkeys"), [source, *_])
         ):
             return [source]
-        case ast.Call(ast.Name("next"), [ast.GeneratorExp(_, [loop]), *_]) if not loop.ifs:
-            return [loop.iter]
+        case ast.Call(ast.Name("next"), [ast.GeneratorExp(_, [loop]), *_]):
+            return [] if any(" == " in ast.unparse(test) for test in loop.ifs) else [loop.iter]
         case _:
             return []
 
@@ -360,7 +369,7 @@ def list_nondeterminism(
             )
             called = _resolve(kind, function, tree, x.func)
             if differs_between_replicas(called, x) and function.__name__ != "__hash__":
-                advice = HASH_ADVICE if called is hash else PASS_IT
+                advice = ADVICE.get(getattr(called, "__name__", ""), PASS_IT)
                 yield f"{start} calls {ast.unparse(x)}, {advice}"
             if called is id and x in _list_kept_values(tree) and function.__name__ != "__hash__":
                 yield f"{start} calls {ast.unparse(x)}, {ID_ADVICE}"
@@ -371,7 +380,7 @@ def list_nondeterminism(
             for given in (*x.args, *(keyword.value for keyword in x.keywords)):
                 passed = _resolve(kind, function, tree, given)
                 if passed is hash or is_nondeterministic(passed):
-                    advice = HASH_ADVICE if passed is hash else PASS_IT
+                    advice = ADVICE.get(getattr(passed, "__name__", ""), PASS_IT)
                     yield f"{start} uses {ast.unparse(given)}, {advice}"
         for over in _list_ordered_loops(tree, _name_sets(tree, known)):
             place = f"{code.co_filename}:{code.co_firstlineno + over.lineno - 1}"

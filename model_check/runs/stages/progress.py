@@ -242,10 +242,11 @@ def _ask_own_quorums(model: Model, nodes: Any, goal: str) -> list[Model]:
     module = sys.modules[model.protocol.__bases__[0].__module__]
     if (own := getattr(module, "OWN_QUORUMS", {}).get(goal)) is None:
         return []
+    classes: Any = own[0], model.protocol
     return [
         replace(
             model,
-            protocol=_mix(own[0], model.protocol),
+            protocol=_mix(*classes),
             constants={**model.constants, "stays_down": down},
             properties=[own[1]],
             fairness=_keep_all_up(model, nodes, but=down),
