@@ -41,7 +41,8 @@ def define_accessors(
     if parts[1:]:
         names |= {f"Part{i}": x.kind for i, x in enumerate(parts)}
         fields = "".join(f"    part_{i}: Part{i}\n" for i, _ in enumerate(parts))
-        text, carried_type = f"@record\nclass Command:\n{fields}", "Command | None"
+        text, carried_type = f"@record\nclass CommandParts:\n{fields}", "Command | None"
+        text += "Command = CommandParts\n"  # the user may have a class of that name
         wider = [i for i, x in enumerate(parts) if x.kind != carried[i]]
         if tests := [f"isinstance({targets[i]}, Part{i})" for i in wider]:
             command += f" if {' and '.join(tests)} else None"

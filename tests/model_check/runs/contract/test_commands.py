@@ -41,7 +41,13 @@ def run_on(folder, command, *edits, options=()):
     return run_here([command, "sequencer.py", "--jobs", "1", *options], folder)
 
 
+TWO_PARTS = (
+    ("class Put:\n", "class Put:\n    at: Id\n"),
+    ("    number: int\n", "    number: int\n    at: Id\n"),
+    ("self.numbered, request.command", "self.numbered, request.at, request.command"),
+)
 CHECKS = {
+    "two parts": (TWO_PARTS, 0, "no sampled run breaks order and validity"),
     "correct": ([], 0, "contract: no sampled run breaks order; validity holds"),
     "plain Python": ([PLAIN_PYTHON], 0, "no sampled run breaks order and validity"),
     "order in plain Python": ([PLAIN_PYTHON, TWICE], 12, "applies_in_order violated"),
