@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from abc import ABC, ABCMeta
 from collections.abc import Iterator, Sequence
 from inspect import getattr_static
 from types import ModuleType
@@ -10,7 +9,7 @@ from typing import Any
 
 from ...spec.lang.model import AssumptionFails, Model, NoFailure, Violated, is_class
 from ...spec.lang.nodes.description import is_layer, is_node_class, roles_of
-from ...spec.lang.protocol import Protocol
+from ...spec.lang.protocol import Protocol, is_abstract
 from ...spec.lang.source import list_in_file_of
 from .companions import companions_of
 
@@ -51,18 +50,18 @@ def models_of(cls: type[Any]) -> list[Model]:
 def leaves_of(protocols: Sequence[type[Protocol]]) -> list[type[Protocol]]:
     """Return the protocols that none of the others extends, and that are not abstract."""
     bases = {y for x in protocols for y in x.__mro__[1:]}
-    return [x for x in protocols if x not in bases and not _is_abstract(x)]
+    return [x for x in protocols if x not in bases and not is_abstract(x)]
 
 
 def makes_claims(cls: type[Any], module: ModuleType) -> bool:
     """Whether a protocol or a node class of a module has to be checked. One without a property or
     a contract claims nothing, as long as another class extends or refines it."""
-    if _is_abstract(cls) or (hasattr(module, "MODELS") and companions_of(cls).only_if_named):
+    if is_abstract(cls) or (hasattr(module, "MODELS") and companions_of(cls).only_if_named):
         return False
     if is_node_class(cls):
         return cls in _list_variants(module) or not cls.__subclasses__()
     if _list_kinds_of_properties(cls):
-        return not any(map(_is_abstract, roles_of(cls)))
+        return not any(map(is_abstract, roles_of(cls)))
     members = (x for p in _list_heirs(Protocol) for x in vars(p).values())
     is_refined = any(getattr(x, "__dict__", {}).get("__abstract__") is cls for x in members)
     return not (cls.__subclasses__() or is_refined)
@@ -114,16 +113,6 @@ def _list_heirs(cls: type[Any]) -> set[type[Any]]:
     return {y for x in type.__subclasses__(cls) for y in (x, *_list_heirs(x))}
 
 
-def _is_abstract(cls: type[Any]) -> bool:
-    """Whether a class names ``ABC`` or ``ABCMeta`` itself, or has an ``@abstractmethod`` left."""
-    has_metaclass = isinstance(cls, ABCMeta) and not any(
-        isinstance(x, ABCMeta) for x in cls.__bases__
-    )
-    members = {name: x for base in reversed(cls.__mro__) for name, x in vars(base).items()}
-    is_incomplete = any(getattr(x, "__isabstractmethod__", False) is True for x in members.values())
-    return ABC in cls.__bases__ or has_metaclass or is_incomplete
-
-
 def _list_kinds_of_properties(protocol: type[Protocol]) -> set[str]:
     members = (x for cls in protocol.__mro__ for x in vars(cls).values())
     return {getattr(x, "__kind__", "action") for x in members} - {"action", *BOUNDS}
@@ -151,5 +140,5 @@ def _implied_clusters_in(
     modelled = [x.protocol for x in models if isinstance(x, Model)]
     named = {*map(implying_node, modelled)}
     run = {role for x in (*written, *modelled) for role in roles_of(x)}
-    wanted = (x for x in _list_variants(module) if x in named or not (x in run or _is_abstract(x)))
+    wanted = (x for x in _list_variants(module) if x in named or not (x in run or is_abstract(x)))
     return [y for x in wanted for y in clusters_for(x)]

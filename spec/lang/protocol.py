@@ -5,6 +5,7 @@ Python's own execution of a method defines its meaning: every engine must agree 
 
 from __future__ import annotations
 
+from abc import ABC, ABCMeta
 from collections.abc import Callable
 from contextlib import suppress
 from types import FunctionType
@@ -164,6 +165,16 @@ def can_restart(protocol: type[Protocol]) -> bool:
     """Return whether the protocol says what a restart changes."""
     marks = (persistence(annotation)[1] for annotation in fields_of(protocol).values())
     return "volatile" in marks or restart_hook(protocol) is not None
+
+
+def is_abstract(cls: type[Any]) -> bool:
+    """Whether a class names ``ABC`` or ``ABCMeta`` itself, or has an ``@abstractmethod`` left."""
+    has_metaclass = isinstance(cls, ABCMeta) and not any(
+        isinstance(x, ABCMeta) for x in cls.__bases__
+    )
+    members = {name: x for base in reversed(cls.__mro__) for name, x in vars(base).items()}
+    is_incomplete = any(getattr(x, "__isabstractmethod__", False) is True for x in members.values())
+    return ABC in cls.__bases__ or has_metaclass or is_incomplete
 
 
 def methods_of(protocol: type[Protocol], kind: str) -> dict[str, Callable[..., Any]]:

@@ -420,6 +420,8 @@ MODELS = [
 BAG = "network=BagNetwork(1)"
 SETTINGS = {
     "higher limit": ({"value": 4}, 15),
+    "limit in a premise": ({"guard": "implies(1 < self.most, self.n < 3)", "value": 2}, 15),
+    "more restarts": ({"first": "restarts=1", "second": "restarts=2"}, 15),
     "lower limit": ({"value": 2}, 0),
     "no limit": ({"value": 2, "guard": "self.n != self.most"}, 15),
     "named as a bound": ({"value": 4, "name": "max_n", "guard": "self.n < self.max_n"}, 0),
@@ -518,6 +520,7 @@ def test_a_sibling_does_not_excuse_what_no_model_has(tmp_path, kind):
         f"MODELS = [Model(name='one', protocol=Flip)]\n{LOOSE[kind]}",
         "utf-8",
     )
-    (tmp_path / "other.py").write_text(f"import flip_{kind} as f\nf.small.small\n", "utf-8")
-    code, said = run(tmp_path, f"check flip_{kind}.py")
+    use = "class Other(f.small, f.Flip, abc.ABC): ..." if kind == "class" else "f.small"
+    (tmp_path / "other.py").write_text(f"import abc, flip_{kind} as f\n{use}\n", "utf-8")
+    code, said = run(tmp_path, "check .")
     assert (code, 'WAIVED = {"Flip.small"' in said) == (15, True), said

@@ -6,7 +6,6 @@ import ast
 import os
 import re
 import sys
-from abc import ABC
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -26,7 +25,7 @@ from ....spec.lang.nodes.description import (
 from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
 from ....spec.lang.nodes.variants import advise_on_missing_base, implying_node
-from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
+from ....spec.lang.protocol import Protocol, fields_of, is_abstract, methods_of, persistence
 from ....spec.lang.source import (
     class_ast,
     class_span,
@@ -181,7 +180,7 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
     tree = tree_of(file)
     if node in tree.body:
         result = vars(module).get(node.name)
-        if isinstance(result, type) and _is_protocol_or_base(result):
+        if isinstance(result, type) and (is_abstract(result) or _is_protocol_or_base(result)):
             return True
         if is_node_class(result):
             return False
@@ -201,8 +200,9 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
 
 
 def _is_protocol_or_base(cls: type[Any]) -> bool:
-    is_for_others = is_class(cls, Protocol) or ABC in cls.__bases__
-    return is_for_others or any(map(_is_protocol_or_base, type.__subclasses__(cls)))
+    """An abstract subclass does not count, since no command owes it a check."""
+    is_checked = is_class(cls, Protocol) and not is_abstract(cls)
+    return is_checked or any(map(_is_protocol_or_base, type.__subclasses__(cls)))
 
 
 def _warn_of_overrides_changing_decorator(classes: list[type[Any]]) -> Iterator[Remark]:

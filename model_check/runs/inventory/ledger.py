@@ -201,7 +201,7 @@ def _list_other_settings(own: Sequence[Model], takers: Sequence[Model], name: st
     for model in (x for x in own if x not in takers):
         from ...rounds.instances import Growth  # noqa: PLC0415  # slow to load
 
-        if not any(map(Growth(model).is_covered_by, takers)):
+        if not any(Growth(model).is_covered_by(x, name) for x in takers):
             message = f"no model with the setting of `{model.name}` selects {name}"
             yield Gap(message, model.span, TO_SELECT, entry=f"{model.protocol.__name__}.{name}")
 
