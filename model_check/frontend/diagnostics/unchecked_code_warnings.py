@@ -153,7 +153,7 @@ def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[Remark]
             where = "is outside the class"
         message = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
         advice = "make it a method of the protocol"
-        if isinstance(scope, ast.ClassDef):
+        if isinstance(scope, ast.ClassDef) and not scope.bases:
             advice += f"; if only other files extend {scope.name}, give it the base `abc.ABC`"
         yield Gap(message, name_span(file, node), advice, entry=node.name)
 
@@ -180,10 +180,10 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
     tree = tree_of(file)
     if node in tree.body:
         result = vars(module).get(node.name)
-        if isinstance(result, type) and (is_abstract(result) or _is_protocol_or_base(result)):
-            return True
         if is_node_class(result):
             return False
+        if isinstance(result, type) and (is_abstract(result) or _is_protocol_or_base(result)):
+            return True
     elif node.bases:  # a local class, which may not exist yet
         return True
     for x in ast.walk(tree):
