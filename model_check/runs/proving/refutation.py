@@ -33,6 +33,8 @@ __all__ = ["RefutedError", "Refuter", "refute_written_proof"]
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
 BRIEF_WORK = 1_500_000
+MOST_CONTINUED_S = 15
+"""After a long run with many calls, a search may fill its memory at once, again and again."""
 WRITTEN_TURNS = 3
 SHARDS_PER_TURN = 1.5
 """Two turns then sample three, four and five nodes."""
@@ -101,12 +103,16 @@ class Refuter:
         model = replace(model, properties=self._goals, expect=None)
         steps = [PlainStep(*x) for x in trail]
         campaign = Campaign([model], is_translated=True, first_steps=steps)
-        return self._search_by_rounds(campaign, self.FIRST_TURNS)
+        with suppress(TimeoutError):  # the next phase notices the limit of the command
+            return self._search_by_rounds(campaign, self.FIRST_TURNS, MOST_CONTINUED_S)
+        return None
 
-    def _search_by_rounds(self, campaign: Campaign, turns: int) -> InvariantViolation | None:
+    def _search_by_rounds(
+        self, campaign: Campaign, turns: int, most_s: float = math.inf
+    ) -> InvariantViolation | None:
         """**Errors** RuntimeErrorWithTrace, TimeoutError."""
         for _ in range(int(turns * SHARDS_PER_TURN)):
-            seconds = self._begin_phase("search by rounds")
+            seconds = min(most_s, self._begin_phase("search by rounds"))
             with Deadline(seconds if math.isfinite(seconds) else None).enforce():
                 run = campaign.run(most_shards=1).failure
             if run is not None and run.error is not None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import roles_of
@@ -70,7 +70,7 @@ def _attempt(subject: ProofSubject) -> Outcome | None:
     if not start.proof.instances:
         raise Unsupported("it has no model")
     proof = _begin(subject, start, subject.given.conditions)
-    find_bug = cache(partial(subject.refuter.continue_swarm_search, Refuter.FIRST_TURNS))
+    find_bug = cache(lambda: subject.refuter.continue_swarm_search(Refuter.FIRST_TURNS))
     is_proved = proof.prove(subject.status.report, lambda: find_bug() is not None)
     if not is_proved and find_bug.cache_info().currsize and (violation := find_bug()):
         subject.local = describe_failure(proof)
