@@ -1,6 +1,7 @@
 """`prove` tries the rules first, saves its guesses, and trusts no earlier answer after an edit."""
 
 import json
+import math
 import re
 
 import pytest
@@ -12,8 +13,9 @@ from ballotproof.model_check.induction.local.obligations import DEFINED
 from ballotproof.model_check.induction.local.solver import Solver
 from ballotproof.model_check.induction.validation import branches
 from ballotproof.model_check.runs.proving.local_report import describe_failure
-from ballotproof.model_check.runs.proving.refutation import Refuter
+from ballotproof.model_check.runs.proving.refutation import MOST_CONTINUED_S, Refuter
 from ballotproof.spec.lang.reflection_cache import caching_reflection
+from ballotproof.spec.nodes import raft
 
 from ....docs.command import run_here
 from .attempts import COMMIT_RULES, attempt, begin, write
@@ -209,3 +211,16 @@ def test_a_missing_fact_is_shown_by_a_value_that_only_it_excludes(tmp_path):
     assert node.saved - 1 > len(node.log)
     in_log = Fact(lambda _, x: x.saved - 1 <= len(x.log), Subject.NODE, proof.node)
     assert find_example(proof.sampler, "restart, for errors", DEFINED, [*alive, in_log]) is None
+
+
+def test_a_continued_search_that_takes_too_long_leaves_the_failure_as_it_is(monkeypatch):
+    limits = []
+
+    def search(_, campaign, turns, most_s):
+        limits.append(most_s)
+        raise TimeoutError
+
+    monkeypatch.setattr(Refuter, "_search_by_rounds", search)
+    refuter = Refuter([], ("election_safety",), lambda _: math.inf, restarts=True, may_grow=True)
+    assert refuter.continue_run(raft.MODELS[0], []) is None
+    assert limits == [MOST_CONTINUED_S]
