@@ -119,8 +119,10 @@ def _list_bases() -> list[str]:
 def _find_home(name: str, file: str, others: list[str]) -> str | None:
     """Return the module to import a name from: the package, a base that the file imports already or
     one that it extends, or else one of some ``others``."""
-    if name in (*import_module(PACKAGE).__all__, "Node", "Cluster"):
+    if name in import_module(PACKAGE).__all__:
         return PACKAGE
+    if name == "fact":
+        return f"{PACKAGE}.spec.machine.language"
     imported = (getattr(x, "module", None) or "" for x in tree_of(file).body)
     homes = [x for x in imported if x.startswith(f"{bases.__name__}.") and x in sys.modules]
     nodes = [x for home in homes for x in vars(sys.modules[home]).values() if is_node_class(x)]

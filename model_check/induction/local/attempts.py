@@ -95,6 +95,7 @@ OF_QUORUMS = [Attempt(frozenset({Group.QUORUMS}), LONG, depth=x) for x in (DEPTH
 IN_ANY_STATE = [
     *(Attempt(x, LONG) for x in (CLUSTER, MESSAGES, MESSAGES | NODES)),
     Attempt(MESSAGES | NODES, SHORT, depth=LAST_DEPTH),
+    Attempt(MESSAGES, LONG, restarts=True),
 ]
 
 

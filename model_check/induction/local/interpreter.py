@@ -25,6 +25,7 @@ from ....spec.lang.values import Const
 from ....spec.machine import language
 from ...backends.fol import terms as t
 from ...backends.fol.terms import Term
+from ...support.user_code import is_users_file
 from .operations import Operations
 from .values import (
     Family,
@@ -275,7 +276,14 @@ class Interpreter:
             ]
             return t.conjunction(formulas) if function is all else t.disjunction(formulas)
         named = {x.arg or "**": self._evaluate(x.value, scope) for x in e.keywords}
-        return self.call(function, *(self._evaluate(x, scope) for x in e.args), **named)
+        arguments = [self._evaluate(x, scope) for x in e.args]
+        try:
+            return self.call(function, *arguments, **named)
+        except PlacedError:
+            is_shipped = isinstance(function, Closure) and not is_users_file(function.file)
+            if is_shipped and is_users_file(self._files[-1]):  # its line would not help
+                raise UnreadableError(f"`{ast.unparse(e)}`; read fields, or the history") from None
+            raise
 
     def _generate(
         self,

@@ -15,6 +15,8 @@ def before_proof(subject: ProofSubject, _: Turn) -> Outcome:
     if not subject.start.proof.instances:
         return NO_INSTANCE
     turns = Refuter.FIRST_TURNS if subject.given.conditions.uses_sequences else 1
+    if subject.local and not subject.local.is_quiet:  # most variants that break a rule have a bug
+        turns = Refuter.LAST_TURNS
     if violation := subject.refuter.continue_swarm_search(turns if subject.start.inherited else 0):
         return subject.refute(violation)
     if subject.is_variant_of_log and (violation := subject.refuter.check_models_briefly()):

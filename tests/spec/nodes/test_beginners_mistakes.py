@@ -225,6 +225,12 @@ def test_a_name_that_the_star_leaves_out_gets_its_import(tmp_path):
         find_models(str(file))
 
 
+def test_the_home_of_fact_is_named(tmp_path):
+    (file := tmp_path / "facts.py").write_text("from ballotproof import fact\n", "utf-8")
+    with pytest.raises(SpecError, match=r"from ballotproof\.spec\.machine\.language import fact"):
+        find_models(str(file))
+
+
 def test_a_called_sort_is_told_how_a_model_names_a_node(tmp_path):
     (file := tmp_path / "called.py").write_text(f"{HEAD}WITNESS = Id(2)\n", "utf-8")
     with pytest.raises(SpecError, match="gives an element of Id by its number"):
