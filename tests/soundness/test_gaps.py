@@ -502,6 +502,10 @@ def test_an_ignored_key_of_a_log_is_a_note(folder):
 LOOSE = {
     "function": "@invariant\ndef small(state) -> bool: return state.n < 1\n",
     "class": "class small:\n    @invariant\n    def small(self) -> bool: return self.n < 1\n",
+    "abstract_class": (
+        "import abc\nclass small:\n    @invariant\n    def small(self) -> bool: return self.n < 1\n"
+        "class Base(small, Protocol, abc.ABC): ...\n"
+    ),
     "model": "small = Model(name='other', protocol=Flip)\n",
 }
 
@@ -520,7 +524,30 @@ def test_a_sibling_does_not_excuse_what_no_model_has(tmp_path, kind):
         f"MODELS = [Model(name='one', protocol=Flip)]\n{LOOSE[kind]}",
         "utf-8",
     )
-    use = "class Other(f.small, f.Flip, abc.ABC): ..." if kind == "class" else "f.small"
-    (tmp_path / "other.py").write_text(f"import abc, flip_{kind} as f\n{use}\n", "utf-8")
+    use = "class Other(f.small, f.Flip): small = None" if "class" in kind else "f.small"
+    (tmp_path / "other.py").write_text(f"import flip_{kind} as f\n{use}\n", "utf-8")
     code, said = run(tmp_path, "check .")
     assert (code, 'WAIVED = {"Flip.small"' in said) == (15, True), said
+
+
+@pytest.mark.parametrize(
+    ("limit", "guard", "other"),
+    [("max_n", "self.n < 3", ""), ("most", "self.n < self.most", ", expect=Violated('small')")],
+    ids=["only the property reads it", "a failure with a higher limit"],
+)
+def test_a_higher_constant_hides_no_failure(tmp_path, limit, guard, other):
+    bound = "2" if other else f"self.{limit} + 1"
+    (tmp_path / f"up_{limit}.py").write_text(
+        "from ballotproof import *\n"
+        "class Up(Protocol):\n"
+        f"    n: int\n    {limit} = Const[int]()\n"
+        "    def init(self) -> None: self.n = 0\n"
+        f"    @action\n    def up(self) -> None: require({guard}); self.n += 1\n"
+        f"    @invariant\n    def small(self) -> bool: return self.n < {bound}\n"
+        "    @invariant\n    def natural(self) -> bool: return self.n >= 0\n"
+        f"MODELS = [Model(name='all', protocol=Up, constants=dict({limit}=3){other}),\n"
+        f"    Model(name='few', protocol=Up, constants=dict({limit}=2), properties=['natural'])]\n",
+        "utf-8",
+    )
+    code, said = run(tmp_path, f"check up_{limit}.py")
+    assert (code, "setting of `few` selects small" in said) == (15, True), said

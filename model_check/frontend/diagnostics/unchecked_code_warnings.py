@@ -60,7 +60,7 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[Remark]:
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     modules = {class_ast(c)[0]: sys.modules[c.__module__] for c in classes}
     for file, module in sorted(modules.items()):
-        yield from _warn_of_stray_decorators(file, module)
+        yield from _warn_of_stray_decorators(file, module, classes)
     yield from _warn_of_overrides_changing_decorator(classes)
     yield from _warn_of_unlisted_requests(protocol)
     if lacks_agreement(protocol):
@@ -133,14 +133,17 @@ def is_used_in_sibling_file(name: str, file: Path) -> bool:
 
 
 # ---------------------------------------------------------------------------------- decorators
-def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[Remark]:
+def _warn_of_stray_decorators(
+    file: str, module: ModuleType, checked: list[type[Any]]
+) -> Iterator[Remark]:
     tree = tree_of(file)
     for node, scope in _functions_with_scopes(tree, tree):
         marks = [x for x in node.decorator_list if is_language_decorator(x, module)]
         if not marks or "recursive" in ast.unparse(marks[0]):
             continue
         if isinstance(scope, ast.ClassDef):
-            if _may_belong_to_protocol(scope, node.name, file, module):
+            is_checked = vars(module).get(scope.name) in checked
+            if is_checked or _may_belong_to_protocol(scope, node.name, file, module):
                 continue
             where = f"is in {scope.name}, which is neither a protocol nor a base of one"
         elif _is_name_read(node.name, scope):
@@ -189,7 +192,8 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
     for x in ast.walk(tree):
         match x:
             case ast.ClassDef(bases=bases) if any(_is_name_read(node.name, b) for b in bases):
-                return True
+                if x not in tree.body:  # it may not exist yet
+                    return True
             case ast.Return(ast.Name(name)) if name == node.name:
                 return True
             case ast.Attribute(ast.Name(name), attr) if (name, attr) == (node.name, method):
@@ -200,9 +204,11 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
 
 
 def _is_protocol_or_base(cls: type[Any]) -> bool:
-    """An abstract subclass does not count, since no command owes it a check."""
-    is_checked = is_class(cls, Protocol) and not is_abstract(cls)
-    return is_checked or any(map(_is_protocol_or_base, type.__subclasses__(cls)))
+    """A subclass does not count if it is abstract or in another file, since no check is owed."""
+    heirs = (x for x in type.__subclasses__(cls) if x.__module__ == cls.__module__)
+    return (is_class(cls, Protocol) and not is_abstract(cls)) or any(
+        map(_is_protocol_or_base, heirs)
+    )
 
 
 def _warn_of_overrides_changing_decorator(classes: list[type[Any]]) -> Iterator[Remark]:
