@@ -29,7 +29,7 @@ from .diagnostics import Diagnostic
 from .errors import SpecError
 from .leniency import is_strict
 from .logging_calls import LEVELS, silence_in_model
-from .long_loops import further_iterations
+from .long_loops import ROUNDS_OF_SUSPECT, further_iterations
 from .mistakes import NegativeBound
 from .nodes.draws import (
     count_options,
@@ -149,7 +149,7 @@ def checked_target(of: Any, computed: tuple[bool, bool]) -> Any:
 
 def count_iterations() -> Iterator[int]:
     """Yield once for each iteration that a ``while`` may begin. **Errors** BP521 after those."""
-    yield from range(limit := iteration_limit.get())
+    yield from range(limit := iteration_limit.get() if is_strict() else ROUNDS_OF_SUSPECT)
     yield from further_iterations(limit)
     raise Diagnostic.ENDLESS_LOOP.error(limit=limit)
 

@@ -27,8 +27,8 @@ def is_strict() -> bool:
 
 @contextmanager
 def as_in_host() -> Iterator[None]:
-    """Inside the block, a node takes the first of several values, and counts a negative index
-    from the end, as it does in a real host."""
+    """Inside the block, a node takes the first of several values, counts a negative index
+    from the end, and may run a long ``while``, as it does in a real host."""
     token = _is_strict.set(False)
     try:
         yield
