@@ -25,6 +25,7 @@ COMMANDS = {
     "stalls": (["check", "--threads=1"], 13),
     "passes": (["check", "--threads=1"], 0),
     "proved": (["prove", "--jobs=1"], 0),
+    "in-part": (["prove", "--jobs=1"], 15),  # safety is proved, and `order` is a gap
     "inferred": (["prove", "--jobs=1", "--auto", "--time=240"], 0),  # twice the time of the trials
 }
 

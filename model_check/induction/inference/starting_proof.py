@@ -50,9 +50,9 @@ class StartingProof:
     may_drop_lemmas: bool = False
     """Whether a false lemma of the user's is replaced, as an inherited one always is."""
     models_on_other_networks: Sequence[Model] = ()
+    """The user's models whose network is not the proof's, unless the user chose the latter."""
     mixins: tuple[type[Protocol], ...] = ()
     """The further classes of lemmas that it has besides those of ``inherited``."""
-    """The user's models whose network is not the proof's, unless the user chose the latter."""
     overrides: Sequence[Override] = ()
     """The methods of the inherited proof that are adapted to the variant."""
     functions: Mapping[str, str] = field(default_factory=dict)

@@ -238,6 +238,17 @@ def test_an_open_variant_names_the_broken_lemma_and_prints_its_override(tmp_path
     assert prove(tmp_path / "anticipates.py").exit_code == 0
 
 
+def test_an_open_proof_names_the_lemma_that_no_instance_breaks(tmp_path, monkeypatch):
+    each = " ".join(f"for {x} in ResourceManager" for x in "abc")
+    among_four = f"any(r != a != b != c != r != b and a != c {each}) and self.decision =="
+    (tmp_path / "anticipates.py").write_text(RETRACTS.replace("self.decision ==", among_four))
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 0)
+    monkeypatch.setattr(inference.Inference, "infer_and_prove_lemmas", stop)
+    done = prove(tmp_path / "anticipates.py", "--no-cache")
+    assert done.exit_code == 14
+    assert "working_are_silent is no longer proved after say_yes_early" in done.output
+
+
 # --------------------------------------------------------------------------------------- reports
 def test_an_open_obligation_is_shown_once_while_the_search_goes_on(monkeypatch):
     monkeypatch.setattr(inference, "SHOW_AFTER", 0)

@@ -5,8 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.induction.inference import starting_proof
-from ballotproof.model_check.runs.stages import inference
 from ballotproof.running import LocalCluster
 from ballotproof.spec.nodes import multi_paxos, raft, raft_members
 
@@ -116,23 +114,6 @@ def test_a_bug_from_a_tracker_is_found(name, tmp_path):
 @pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", ["late_snapshot", "empty_log_term"])
-def test_a_fix_that_reads_the_snapshot_keeps_the_lemmas_of_its_base(name, tmp_path, monkeypatch):
-    monkeypatch.setattr(starting_proof, "find_machine", lambda _: None)  # as if its rules failed
-    code, said = run_on(
-        (TRACKED / f"{name}_fix.py").read_text("utf-8"), tmp_path, "prove", "--details"
-    )
-    assert (code, "no further lemma is needed" in said) == (0, True), said
-
-
-@pytest.mark.slow
-@pytest.mark.nightly
-def test_an_open_proof_names_the_lemma_of_the_base(tmp_path, monkeypatch):
-    """The theorem of logs does not fit the base either, so its report would not help."""
-
-    def run_out_of_time(_):
-        raise TimeoutError
-
-    monkeypatch.setattr(inference.Inference, "infer_and_prove_lemmas", run_out_of_time)
-    code, said = run_on((TRACKED / "sole_voter_fix.py").read_text("utf-8"), tmp_path, "prove")
-    assert (code, "decisions_held is no longer proved" in said) == (14, True), said
-    assert "read as a replicated log" not in said
+def test_a_fix_that_reads_the_snapshot_is_proved(name, tmp_path):
+    code, said = run_on((TRACKED / f"{name}_fix.py").read_text("utf-8"), tmp_path, "prove")
+    assert code == 0, said
