@@ -148,7 +148,7 @@ def format_cost_table(columns: Sequence[Costs], labels: Sequence[str] = LABELS) 
     for reason in dict.fromkeys(x.reason for x in columns if x.reason):
         missing = [f"{x.protocol} on {x.nodes} nodes" for x in columns if x.reason == reason]
         which = f" of {', '.join(missing)}" if len(missing) < len(columns) else ""
-        yield f"No costs{which}: {reason}."
+        yield from wrap_words(f"No costs{which}: {reason}.", "", "", width())
 
 
 def _render_as_csv(columns: Sequence[Costs]) -> str:

@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from ...spec.lang.callees import named_objects, names_in, reachable_functions
 from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import sorts_of
 from ...spec.lang.network import SetNetwork
@@ -18,7 +19,7 @@ from ...spec.lang.source import method_ast
 from .instance_bounds import InstanceBounds, describe_fairness
 from .phrases import join_names, pluralise
 
-__all__ = ["describe_instances", "is_smaller", "name_nodes", "without_limits"]
+__all__ = ["describe_instances", "is_smaller", "name_nodes", "name_sort", "without_limits"]
 
 LIMIT = "max_"
 """By convention, such a constant is an upper bound."""
@@ -73,10 +74,10 @@ def without_limits(bounds: InstanceBounds) -> InstanceBounds:
 def name_nodes(protocol: type[Any]) -> str:
     """Return the noun for a node of a cluster, such as ``server``."""
     sorts = {node_types(x).id for x in roles_of(protocol)}
-    return _name_sort(protocol, *sorts) if len(sorts) == 1 else "node"
+    return name_sort(protocol, *sorts) if len(sorts) == 1 else "node"
 
 
-def _name_sort(protocol: type[Any], sort: type[Any]) -> str:
+def name_sort(protocol: type[Any], sort: type[Any]) -> str:
     """The name of ``Id`` says nothing, but its docstring may: ``A server.``"""
     if sort.__name__.lower() != "id":
         return re.sub(r"(?<=[a-z])(?=[A-Z])", " ", sort.__name__).lower()
@@ -89,7 +90,7 @@ def _list_parts(protocol: type[Any], bounds: InstanceBounds) -> list[str]:
     sorts = {x.__name__: x for x in sorts_of(protocol)}
     nodes = {node_types(x).id.__name__ for x in roles_of(protocol)}
     sizes = [
-        pluralise(n, _name_sort(protocol, sorts[x]))
+        pluralise(n, name_sort(protocol, sorts[x]))
         if x in sorts and not x.isupper()
         else f"{x}={n}"
         for x, n in sorted(bounds.sizes, key=lambda x: x[0] not in nodes)
@@ -100,9 +101,9 @@ def _list_parts(protocol: type[Any], bounds: InstanceBounds) -> list[str]:
 
 
 def _list_conditions(protocol: type[Any], bounds: InstanceBounds) -> Iterator[str]:
-    """Majorities and a network with every fault are what a reader assumes. The code need not even
-    read the majorities that its model lists."""
-    yield from (f"{sets} as {x}" for x, sets in bounds.quorums if not _is_majority(sets))
+    """Majorities and a network with every fault are what a reader assumes."""
+    unusual = ((x, sets) for x, sets in bounds.quorums if not _is_majority(sets))
+    yield from (f"{sets} as {x}" for x, sets in unusual if not _is_overridden(protocol, x))
     yield from (_describe_constant(*x) for x in bounds.constants)
     if bounds.network not in (None, str(SetNetwork())):
         yield f"the network {bounds.network}"
@@ -114,6 +115,20 @@ def _list_conditions(protocol: type[Any], bounds: InstanceBounds) -> Iterator[st
     yield from (f"the assumption {x} false" for x in bounds.ignored)
     kept = {x: getattr(bounds, x) for x in ("lengths", "integers", "steps")}
     yield from InstanceBounds(sizes=(), **kept).describe_each_bound()
+
+
+def _is_overridden(protocol: type[Any], quorums: str) -> bool:
+    """Whether only methods of a node's base read a sort, and no override can call them."""
+    functions, roles = reachable_functions(protocol), roles_of(protocol)
+    names = [{*names_in(x.__code__)} for x in functions]
+    readers = [
+        x for x in functions if quorums in (getattr(y, "__name__", "") for y in named_objects(x))
+    ]
+    return bool(readers and roles) and not any(
+        any(getattr(role, x.__name__, x) is x for role in roles)
+        or any(x.__name__ in y and y & {"super", x.__qualname__.split(".")[0]} for y in names)
+        for x in readers
+    )
 
 
 def _is_majority(sets: str) -> bool:

@@ -39,7 +39,9 @@ def write_figure(file: str, result: ModelResult) -> bool:
     violations = () if result.outcome is None else violations_of(result.outcome.verdict)
     for counterexample in (x.counterexample for x in violations):
         if counterexample.behaviour is not None and isinstance(model, Model):
-            verdict = f"violated property: {spell_out(counterexample.claim.name)}"
+            claim = counterexample.claim
+            verdict = f"violated property: {spell_out(claim.name)}"
+            verdict += f". After the faults, {claim.missed}" if claim.missed else ""
             figure = draw_rounds(study_counterexample(counterexample, model), verdict)
             write_file(path, RENDERERS[path.suffix.lower()](figure))
             return True

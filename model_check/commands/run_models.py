@@ -794,6 +794,8 @@ def suggest_next_command(command: Method, result: ModelResult, options: Options)
     if any(x.counterexample.steps for x in violations_of(verdict)):
         if command == "check" and not (options.html or options.resume):
             return "add `--html run.html` to step through the counterexample in a browser"
+    elif violations_of(verdict):
+        return "correct the protocol or the property, and run this again"
     elif (isinstance(verdict, Holds) and verdict) or has_spent_budget(verdict):
         if command == "bound":
             return "raise --steps, or explore every state with `ballotproof check`"

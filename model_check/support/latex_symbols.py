@@ -43,8 +43,8 @@ SIGNS = {
 
 ESCAPES = {x: rf"\texttt{{\symbol{{{ord(x)}}}}}" for x in '\\{}$&#^_%~<>|"`'}
 """Only the typewriter font has all of these at their places in ASCII."""
-ACCENTS = "\u0300\u0301\u0302\u0303\u0308\u030a\u0327"
-"""Those of Western European letters, which LaTeX reads without a package."""
+ACCENTS = "\u0300\u0301\u0302\u0303\u0304\u0306\u0307\u0308\u030a\u030b\u030c\u0327ßØøÆæŒœŁłı"
+"""The accents and further Latin letters that LaTeX reads without a package."""
 
 
 def typeset_text(text: str) -> str:
@@ -55,7 +55,9 @@ def typeset_text(text: str) -> str:
 def _typeset_character(character: str) -> str:
     if character in SIGNS and not character.isascii():
         return rf"\({SIGNS[character]}\)"
-    if character <= "ÿ" and unicodedata.normalize("NFD", character)[-1] in ACCENTS:
+    if character in "–—" or (
+        character <= "ž" and unicodedata.normalize("NFD", character)[-1] in ACCENTS
+    ):
         return character
     plain = character.encode("ascii", "backslashreplace").decode()
     return "".join(ESCAPES.get(c, c) for c in plain)

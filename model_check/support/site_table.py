@@ -60,7 +60,7 @@ def read_sites(path: Path) -> Sites:
         counts[site], places[site] = 1, at
         ends_at_diagonal = len(cells) - columns.index(site.casefold()) in (0, 1)
         if any(cells) and any(columns[len(cells) :]) and not ends_at_diagonal:
-            raise UsageError(f"{at}: this row is too short; add commas for its empty cells")
+            raise UsageError(f"{at}: this row is too short; give every row commas for empty cells")
         for column, cell in zip_longest(columns, cells, fillvalue=""):
             if cell in ("", "-", "\N{EN DASH}", "\N{EM DASH}"):
                 continue
@@ -82,7 +82,11 @@ def read_sites(path: Path) -> Sites:
     for a, b in product(counts, repeat=2):
         if a != b and (a, b) not in given and (b, a) not in given:
             raise UsageError(f"{places[a]}: the delay from {a} to {b} is missing; fill it in")
-        given.setdefault((a, b), given.get((b, a), 0))
+        if not given.setdefault((a, b), back := given.get((b, a), 0)) and back:
+            raise UsageError(
+                f"{places[a]}: the delay from {a} to {b} is 0, unlike that of the way back; "
+                "leave the cell empty if they are the same"
+            )
     if not 2 <= (total := sum(counts.values())) <= MOST_NODES:
         raise UsageError(
             f"{path}:{first}: a cluster needs 2 to {MOST_NODES} nodes, and this one has {total}; "
@@ -106,6 +110,6 @@ def _read_rows(path: Path) -> list[tuple[int, list[str]]]:
             if sites and CORNER.fullmatch(corner):
                 return rows[i:]
     raise UsageError(
-        f"{path}:1: no first cell says if the delays are round trips or one-way; begin with a row "
-        "such as `round trip (ms),Virginia,Ohio,Tokyo` or `one-way (ms),Virginia,Ohio,Tokyo`"
+        f"{path}:1: no first cell says if the delays are round trips or one-way, in ms; begin with "
+        "a row such as `round trip (ms),Virginia,Ohio,Tokyo` or `one-way (ms),Virginia,Ohio,Tokyo`"
     )

@@ -117,13 +117,13 @@ def describe_stall(
     lines = [
         "Then the faults end, and the messages in flight are lost."
         + f" {down} {fate}." * bool(down),
-        f"{name(healthy)} {missed}." + f" The goal is missed at {name(behind)}." * bool(behind),
+        f"{name(healthy)} {missed}." + f" Left behind: {name(behind)}." * bool(behind),
         *changes,
         *_describe_waiting(cluster, cluster.steps[first:], behind or healthy),
         *(_describe_ignored(cluster, x) for x in ignored),
     ]
     cause = next(filter(None, (_find_cause(cluster, x, len(past)) for x in ignored)), None)
-    blame = f"Step {len(past)} is the cause: without it, the cluster recovers." * is_critical
+    blame = f"Without step {len(past)}, the cluster recovers." * is_critical
     lines += filter(None, [cause or blame])
     logs = {n: getattr(cluster.servers[n], "log", None) for n in healthy}
     if (empty := [n for n in cluster.list_keepers() if logs[n] == ()]) and any(logs.values()):

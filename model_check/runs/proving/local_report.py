@@ -119,7 +119,8 @@ def _summarise(function: Any) -> str:
 def _state_claim(proof: LocalProof, context: str, goal: str) -> str:
     step, machine = _name_step(context), cast("Any", proof.subject.description.theorem)
     if goal in proof.subject.theorem.state_rules():
-        return f"{step} may break the rule {goal}: {_summarise(getattr(machine, goal))}"
+        rule = _summarise(getattr(machine, goal))
+        return f"{step} may break the rule {goal}, on which the proof of safety rests: {rule}"
     if (fact := proof.facts.get(goal)) is not None:
         meaning = _summarise(fact.function) or _show_guess(proof, fact)
         claim = f"{step} may break the fact {fact.function.__name__} ({fact.place})"

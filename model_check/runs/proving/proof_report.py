@@ -239,9 +239,7 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
     for name, instance in w.false.items():
         yield paint("bad", f"  the assumption {name} is false in the instance `{instance}`")
     if w.broken is not None:
-        are = "are" if len(w.broken.claims) > 1 else "is"
-        where = f"this behaviour of the instance `{w.broken.model.name}`"
-        yield paint("bad", f"  {violated_invariant_names(p)} {are} violated by {where}:")
+        yield f"  a run of the model `{w.broken.model.name}` reaches it:"
         yield from format_violation(p.conditions, w.broken, paint, details=details)
         if w.broken.refutes_only_points:
             yield "  that refutes the order of linearization_point(); `check` tries every order"

@@ -5,14 +5,17 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 from .... import __version__
+from ....spec.lang.model import sorts_of
 from ....spec.lang.nodes.description import is_cluster, roles_of
 from ....spec.lang.nodes.overrides import list_restricting_overrides
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.restriction import IMPORTED_FROM
 from ....spec.lang.source import method_ast
-from ...answers.phrases import join_names
+from ...answers.instance_words import name_sort
+from ...answers.phrases import join_names, pluralise
 from ...answers.short_report import Report, explain_failed_pass
 from ...answers.stages import CLAUSE_WORDS, Detail
 from ...answers.verdict import ExitCode
@@ -42,7 +45,7 @@ def report_theorem(
     """Return the short report of a whole proof, without its remarks."""
     names = [CLAUSE_WORDS.get(x, x) for x in _list_proved(answer, scope)]
     claim = f"{join_names(names or ['the goals of this proof'])} hold{'s' * (len(names) == 1)}"
-    verdict = f"{subject} is proved for {_name_sizes(scope)}"
+    verdict = f"{subject} is proved for {_name_sizes(answer.found.proof.of, scope)}"
     said = [f"{claim} in every {'fair ' * bool(scope.liveness)}run."]
     if answer.code is ExitCode.VACUOUS:
         verdict += f", but {explain_failed_pass(answer.warnings)}"
@@ -69,8 +72,9 @@ def _list_proved(answer: ProofAnswer, scope: ProofScope) -> list[str]:
     return [*dict.fromkeys([*stated, *live, *p.proved_clauses])]
 
 
-def _name_sizes(scope: ProofScope) -> str:
-    sizes = [f"at most {most} of {sort}" for sort, most in scope.limits.items()]
+def _name_sizes(protocol: type[Any], scope: ProofScope) -> str:
+    nouns = {x.__name__: name_sort(protocol, x) for x in sorts_of(protocol)}
+    sizes = [f"at most {pluralise(n, nouns.get(x, x))}" for x, n in scope.limits.items()]
     sizes += [f"the {size} of {name}" for name, size in scope.fixed.items()]
     return join_names(sizes or ["every size"])
 
@@ -82,7 +86,8 @@ def _state_theorem(answer: ProofAnswer, scope: ProofScope) -> str:
         claim = f"the property {names[0]} holds"
     subject = join_names(x.__name__ for x in roles_of(protocol) or [protocol])
     runs = "fair run" if scope.liveness else "run"
-    return f"It is proved that {claim} in every {runs} of {subject}, for {_name_sizes(scope)}."
+    sizes = _name_sizes(protocol, scope)
+    return f"It is proved that {claim} in every {runs} of {subject}, for {sizes}."
 
 
 def _state_gaps(scope: ProofScope) -> str:

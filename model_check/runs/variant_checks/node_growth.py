@@ -389,9 +389,10 @@ class NodeGrowth:
         ]
         notes = []
         if needs:
+            where = "a @constraint(assumed=True)" if exceeded else "an @assumption"
             notes = [
                 f"this run goes beyond your models: it needs {', '.join(needs)}",
-                "if your system rules that out, write an @assumption or @constraint(assumed=True)",
+                f"if no real run gets that far, state the limit in {where} method",
             ]
         notes.append(self._format_replay(origin, model, flags))
         found = replace(origin, model=replace(model, name=LARGER_INSTANCE))

@@ -182,7 +182,7 @@ def _test_setting(
         return join_names([*map(str, fewer), pluralise(most, "node")])
 
     line = f"no stall in a timed simulation after faults, in {runs:,} runs of"
-    tested = f"{pluralise(runs, 'recovery')} from faults"
+    tested = f"progress after faults in {pluralise(runs, 'run')}"
     turn.tick([PROGRESS], Detail(f"{line} {name(instances)}", tested, is_of_liveness=True))
     for promise in goal.promises:
         if sizes := [x for x in kept if kept[x][promise]]:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof import Cluster, Const, Map, Model, Node, Sort, record, require
+from ballotproof import Cluster, Const, Map, Model, Node, Sort, at_least, record, require
 from ballotproof.impl.refine.recovery.costs import measure_costs
 from ballotproof.model_check.answers.cost_table import CommandCost, format_cost_table
 from ballotproof.model_check.discovery.discover import find_models
@@ -143,6 +143,12 @@ def test_raft_waits_for_its_second_nearest_follower_and_flexible_quorums_for_the
     assert [*mine.write_ms.values()] == [14, 24, 74, 80, 158]
     assert (base.has_reads, base.read_ms, base.leader) == (False, base.write_ms, "s1 in Virginia")
     assert base.failover_median_ms > raft.ELECTION_TIMEOUT_MS - 100 + 2 * 78
+
+
+def test_the_base_keeps_its_own_quorums(sites):
+    everyone = replace(resized(raft.MODELS[1], 5), quorums={raft.Quorum: at_least(5)})
+    base, mine = compare_costs(raft.RaftCluster, [replace(everyone, protocol=Flexible)], sites)
+    assert (base.write_ms["Virginia"], base.most_down, mine.write_ms["Virginia"]) == (64, 2, 14)
 
 
 def test_a_read_under_a_lease_takes_only_the_way_to_the_leader(sites):

@@ -18,6 +18,7 @@ from ballotproof.model_check.answers.paper_figure import (
     render_figure_as_svg,
     render_figure_as_tikz,
 )
+from ballotproof.model_check.support.latex_symbols import typeset_text
 
 from ...docs.command import run_here
 from ...docs.pages import ROOT
@@ -94,6 +95,15 @@ def test_a_users_text_stays_text_in_svg():
 def test_an_unfit_figure_is_refused_before_the_search(target, file, advice, tmp_path):
     code, said = run_here(["check", target, "--figure", file], tmp_path)
     assert (code, advice in said, "violated" in said) == (64, True, False)
+
+
+def test_latin_letters_are_typeset_as_they_are(tmp_path):
+    names = "Tromsø Gießen Kraków\N{EN DASH}Poznań Łódź"
+    assert typeset_text(names) == names
+    letters = " ".join(typeset_text(chr(x)) for x in range(0xA1, 0x250))
+    typeset(
+        rf"\documentclass{{article}}\begin{{document}}{names} {letters}\end{{document}}", tmp_path
+    )
 
 
 @pytest.mark.slow

@@ -16,7 +16,8 @@ from ballotproof.model_check.answers.instance_words import describe_instances, i
 from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.rounds.scripts import PlainStep
-from ballotproof.spec.nodes.raft import MODELS, Command, Id, Submit
+from ballotproof.spec.lang.nodes.variants import cluster_for
+from ballotproof.spec.nodes.raft import MODELS, Command, Id, Raft, Submit
 from ballotproof.spec.nodes.raft_members import AddServer, RemoveServer
 
 RING = """from ballotproof import *
@@ -197,3 +198,22 @@ def test_a_terminal_shows_the_answer_so_far_until_the_report():
     assert "so far: no bug\n" in screen.getvalue()
     progress.clear()
     assert screen.getvalue().endswith("\r\x1b[K\x1b[A\x1b[K")
+
+
+class Counting(Raft):
+    def is_election_quorum(self, servers: frozenset[Id]) -> bool:
+        return 2 * len(servers) > len(Id)
+
+    def is_commit_quorum(self, servers: frozenset[Id]) -> bool:
+        return 2 * len(servers) > len(Id)
+
+
+class Stricter(Counting):
+    def is_commit_quorum(self, servers: frozenset[Id]) -> bool:
+        return Raft.is_commit_quorum(self, servers)
+
+
+@pytest.mark.parametrize(("node", "is_read"), [(Counting, False), (Stricter, True)])
+def test_quorums_are_named_only_if_the_code_reads_them(node, is_read):
+    said = describe_instances(cluster_for(node), [raft_instance(3, 2, 3)])
+    assert ("as Quorum" in said) == is_read

@@ -178,7 +178,7 @@ def test_a_behaviour_that_breaks_two_claims_is_shown_once(tmp_path: Path) -> Non
     assert run.exit_code == ExitCode.SAFETY
     head, how, *steps = run.output.splitlines()
     assert head == "Bug found in Twice: a reachable state violates one, all_alike."
-    assert how == "  one, all_alike are violated by this behaviour of the instance `2 nodes`:"
+    assert how == "  a run of the model `2 nodes` reaches it:"
     assert sum(line.split()[1:] == ["initial", "state"] for line in steps) == 1
     told = json.loads(CliRunner().invoke(main, ["prove", target, "--json"]).output)
     (proof,) = told["proofs"]

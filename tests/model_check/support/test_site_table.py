@@ -38,6 +38,7 @@ def test_each_form_gives_the_same_delays(text, encoding, tmp_path):
         ("rtt,A,B\nA,0,1\n\nC,1,0", ":4: `C` names no further site of row 1; begin it with B"),
         ("rtt,A,B\nA,0,1\nB,1,0\nA,0,2", ":4: `A` names no further site of row 1; delete it"),
         ("rtt,A,B\nA,0,\nB,,0", ":2: the delay from A to B is missing"),
+        ("rtt,A,B\nA,0,1\nB,0,0", ":3: the delay from B to A is 0"),
         ("rtt,A,B\nA,0,1,5\nB,1,0", ":2: `5` has no site above it"),
         ("rtt,A,B,C\nA,0,1,2\nB,0,3\nC,0", ":4: this row is too short"),
         *((f"rtt;A;B\nA;0;{x}\nB;1;0", f":2: `{x}` is no delay") for x in ("-1", "nan", "1,234")),
