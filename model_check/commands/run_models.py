@@ -794,7 +794,7 @@ def suggest_next_command(command: Method, result: ModelResult, options: Options)
     if any(x.counterexample.steps for x in violations_of(verdict)):
         if command == "check" and not (options.html or options.resume):
             return "add `--html run.html` to step through the counterexample in a browser"
-    elif violations_of(verdict):
+    elif violations_of(verdict) and result.code is not ExitCode.HOLDS:
         return "correct the protocol or the property, and run this again"
     elif (isinstance(verdict, Holds) and verdict) or has_spent_budget(verdict):
         if command == "bound":
