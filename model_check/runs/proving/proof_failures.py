@@ -176,7 +176,8 @@ def _format_cti(
         if is_cluster(of):
             names -= {"me", "undrawn"}  # these are the same in every state
         states = [{k: v for k, v in x.items() if set(k.split(".")) <= names} or x for x in states]
-    yield f"    {paint('action', 'initial state' if action is spec.init else 'first state')}"
+    title = "initial state" if action is spec.init else "first state, which may be unreachable"
+    yield f"    {paint('action', title)}"
     yield from _fit(format_whole_state(states[0]), None if details else STATE_LINES)
     if step is not None:
         yield f"    {paint('action', step.call())}"
