@@ -62,10 +62,10 @@ TLC_OPTIONS = {
 OTHER_WORDS = {
     "sweep": "`ballotproof check --effort 10` searches larger instances",
     "suggest": "`ballotproof prove --auto --details` suggests lemmas",
-    "survey": "`ballotproof ci` checks and proves all your files",
-    "live": "`ballotproof run impl.raft` starts a server, and `ballotproof request` calls it",
-    "impl": "`ballotproof conform` checks a trace; the simulator is "
-    "`python -m ballotproof.impl.refine.soak`",
+    "survey": "`ballotproof ci` checks and proves your files; `check` and `prove` take any target",
+    "live": "`ballotproof run impl.raft` serves; see also `request` and `cluster certificates`",
+    "impl": "run `python -m ballotproof.impl.refine.NAME`, where NAME is conform, soak, "
+    "cluster.soak or raft.etcd; `ballotproof conform` checks a trace",
 }
 """What to type in place of a word that is no command. The nearest spelling would mislead."""
 

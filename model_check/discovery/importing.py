@@ -192,7 +192,7 @@ def _refuse_undecodable(file: Path) -> None:
         if isinstance(cause, UnicodeDecodeError):
             encoding, at = cause.encoding, data.find(cause.object) + cause.start
             found = f"it has the byte {data[at]:#04x}"
-    lines = data.decode(errors="replace").splitlines(keepends=True)
+    lines = data.decode(errors="replace").replace("\0", "").splitlines(keepends=True)
     linecache.cache[str(file)] = len(data), file.stat().st_mtime, lines, str(file)  # to show it
     *above, before = data[:at].decode(errors="replace").split("\n")
     span = Span(str(file), len(above) + 1, len(before), len(above) + 1, len(before) + 1)

@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import math
 import re
+from codecs import BOM_UTF8
 from collections.abc import Container, Iterator
 from pathlib import Path
 from typing import Any, Generic, TypeVar
@@ -160,6 +161,8 @@ def _guess_json_error_cause(text: bytes, why: object) -> str:
         return f"; write `{spelt[1].decode()}` in lower case" if not spelt[1].islower() else ""
     if re.search(rb"(?:[ -~]\0){4}", text):
         return "; from here on the file is in UTF-16, as after `>>` of PowerShell: save it in UTF-8"
+    if text.startswith(BOM_UTF8):
+        return "; remove the byte-order mark that begins this line, as after joining two files"
     if text.endswith(b"\x1a"):
         return "; remove the Ctrl-Z (0x1A) with which DOS ends a file"
     if re.fullmatch(rb'(?:"?[A-Za-z_]+"?[,;\t])+"?[A-Za-z_]+"?', text):

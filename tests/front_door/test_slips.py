@@ -93,6 +93,7 @@ CALL = json.dumps({"process": 0, "type": "invoke", "f": "write", "key": "x", "va
         (CALL.replace("process", "Process").encode(), "write `Process` in lower case"),
         (CALL.encode() + CALL.encode("utf-16-le"), "from here on the file is in UTF-16"),
         (CALL.encode() + b"\x1a", "remove the Ctrl-Z"),
+        (CALL.encode() + CALL.encode("utf-8-sig"), "remove the byte-order mark"),
         (b"process,type,f\n0,invoke,read\n", "CSV"),
     ],
 )
