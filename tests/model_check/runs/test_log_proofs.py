@@ -276,12 +276,13 @@ def test_that_code_has_a_failing_run(name, old, new, obligation, tmp_path):
 
 def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monkeypatch, tmp_path):
     monkeypatch.setattr(Refuter, "FIRST_TURNS", 0)
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 0)
     monkeypatch.setattr(given_lemmas, "find_non_vacuity_witnesses", None)
     old = "class NoOpNode(Raft):\n"
     new = f"{old}    def is_election_quorum(self, servers):\n        return True\n"
     run = command("prove", copy("raft_noop", tmp_path, old, new))
     assert run.exit_code == 12, run.output
-    assert "instance `small`" in run.stdout
+    assert "a run of the model `small` reaches it" in run.stdout
 
 
 def test_a_large_protocol_without_a_log_is_told_so_before_general_inference(monkeypatch, tmp_path):
