@@ -118,7 +118,7 @@ def dotted_module_name(path: Path) -> str | None:
             return ".".join([package, *path.relative_to(ours).with_suffix("").parts])
     parts = [path.stem]
     folder = path.parent
-    while (folder / "__init__.py").is_file():
+    while (folder / "__init__.py").is_file() and "." not in folder.name:  # or it is no package
         parts.insert(0, folder.name)
         folder = folder.parent
     if len(parts) == 1:

@@ -126,3 +126,11 @@ def test_a_neighbour_is_loaded_uncached_in_a_new_process(load, monkeypatch):
     monkeypatch.setattr(sys, "meta_path", others)
     module = load({"second.py": "", "first.py": "import second"})
     assert isinstance(module.second.__loader__, importing._UncachedLoader)
+
+
+def test_a_folder_with_a_dot_in_its_name_is_no_package(tmp_path):
+    folder = tmp_path / "raft-0.1"
+    folder.mkdir()
+    (folder / "__init__.py").touch()
+    (folder / "in_dotted_folder.py").write_text("NAME = 'found'\n", "utf-8")
+    assert import_file(folder / "in_dotted_folder.py").NAME == "found"
