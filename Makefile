@@ -203,7 +203,7 @@ ci ci-rest ci-protocols test-all: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest_
 ci ci-rest test-all: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000
 NOT_NIGHTLY := -m "not (slow and nightly)" --deselect tests/spec/test_models.py::test_a_quick_model
 
-ci: test  ## all that CI runs: also the manual, `make check-all`, the wheel and a case of every test that is not nightly
+ci: test  ## all that CI runs: also the manual, `make check-all`, the wheel and a case of every test but the longest
 	$(MAKE) --no-print-directory ci-rest
 
 # Tests read the built manual. The longest stages come first.

@@ -1,5 +1,6 @@
 """Choose the tests of each level. Only the files of a commit decide."""
 
+import math
 import zlib
 from collections import defaultdict
 from dataclasses import dataclass
@@ -34,6 +35,8 @@ TRUSTED_S, OTHER_S = 0.35, 0.08
 """The recorded time that a test function gets in `make test`, in those folders and elsewhere."""
 CI_S, CRITICAL_S = 0.35, 3
 """The same in CI, for any function and for a critical one."""
+CI_LONGEST_S = 6
+"""A longer case runs in CI only if it is critical. The others are left to `make test-all`."""
 SHORT_S, FUNCTION_S = 2, 8
 """`make test-all` runs the cases that are this short, and gives each function this much time."""
 TABLE_S, ROW_S, CI_ROW_S = 6, 0.1, 0.15
@@ -88,18 +91,18 @@ def choose_quick(cases):
     return fitting | fit_tables(cases, ROW_S) | whole
 
 
-def choose_for_ci(cases):
-    """Each test has a case."""
-    fitting = fit_each_test(cases, lambda x: CRITICAL_S if x.is_critical else CI_S, lambda _: True)
+def choose_for_ci(cases, longest_s=CI_LONGEST_S):
+    """Each test has a case, unless all its cases are long."""
+    short = [x for x in cases if x.seconds <= longest_s or x.is_critical]
+    fitting = fit_each_test(short, lambda x: CRITICAL_S if x.is_critical else CI_S, lambda _: True)
     whole = {x for x in cases if x.nodeid.startswith(WHOLE_IN_CI)}
     return fitting | fit_tables(cases, CI_ROW_S) | whole
 
 
 def choose_for_all(cases):
-    """The short cases, and all that CI runs, so a case of each test that is not nightly."""
+    """The short cases, all that CI runs, and a case of each test that is not nightly."""
     daily = [x for x in cases if not x.is_nightly]
     short = [x for x in daily if x.seconds <= SHORT_S]
     whole = {x for x in cases if x.nodeid.startswith(WHOLE_IN_ALL)}
-    return (
-        fit_each_test(short, lambda _: FUNCTION_S, lambda _: False) | choose_for_ci(daily) | whole
-    )
+    fitting = fit_each_test(short, lambda _: FUNCTION_S, lambda _: False)
+    return fitting | choose_for_ci(daily, longest_s=math.inf) | whole

@@ -44,8 +44,8 @@ DURATIONS = f"""tests/test_a.py
   test_gone quick 1
 """
 QUICK = {"plain", "new", "draws", "cases[1]", "critical[2]", "only_nightly"}
-CI = {"long", "draws", "cases[2]", "slow[1]"}
-ALL = QUICK | CI
+CI = {"long", "draws", "cases[2]"}
+ALL = QUICK | CI | {"slow[1]"}
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import pytest
 
 from ..affected import DIRECT, INDIRECT, MIRRORED, REMOTE, ImportGraph
 from .durations import Durations, function_of
-from .selection import Case, choose_for_ci, choose_quick
+from .selection import Case, choose_for_all, choose_for_ci, choose_quick
 
 FILES = {
     "impl/a/log.py": "",
@@ -65,6 +65,13 @@ def test_ci_has_a_case_of_each_test():
     assert count_cases(chosen) == expected | {"sound": 3, "table": 96, "ci_table": 20}
     assert [x.seconds for x in chosen if "long" in x.nodeid] == [4]
     assert choose_for_ci(CASES[::-1]) == chosen
+
+
+def test_a_long_test_is_left_to_the_whole_suite_unless_it_is_critical():
+    plain = make_cases("impl/test_a.py::plain", 9, 7)
+    critical = make_cases("impl/test_a.py::critical", 9, 7, is_critical=True)
+    assert choose_for_ci(plain + critical) == {critical[1]}
+    assert choose_for_all(plain + critical) == {plain[1], critical[1]}
 
 
 def test_a_change_affects_the_tests_of_its_module_and_of_its_importers(tree):
