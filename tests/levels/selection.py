@@ -18,6 +18,11 @@ TRUSTED = tuple(
     )
 )
 """The tests of the code on which a verdict rests."""
+GOLDEN_TABLES = (
+    "tests/model_check/backends/fol/test_encodings.py",
+    "tests/model_check/frontend/test_acceptance.py",
+)
+"""One long case of these compares hundreds of inputs, so `make test` has time for it."""
 WHOLE_IN_CI = ("tests/compatibility/", "tests/soundness/")
 WHOLE_IN_ALL = ("tests/old_data/", "tests/proofs/test_records.py::test_a_record_is_up_to_date")
 """`make test-all` opens every stored sample, and replays every lock file."""
@@ -35,8 +40,8 @@ TRUSTED_S, OTHER_S = 0.35, 0.08
 """The recorded time that a test function gets in `make test`, in those folders and elsewhere."""
 CI_S, CRITICAL_S = 0.35, 3
 """The same in CI, for any function and for a critical one."""
-CI_LONGEST_S = 6
-"""A longer case runs in CI only if it is critical. The others are left to `make test-all`."""
+LONGEST_S = 2.5
+"""A longer case is left to `make test-all`, or to CI if it is critical."""
 SHORT_S, FUNCTION_S = 2, 8
 """`make test-all` runs the cases that are this short, and gives each function this much time."""
 TABLE_S, ROW_S, CI_ROW_S = 6, 0.1, 0.15
@@ -81,17 +86,22 @@ def fit_tables(cases, row_s):
 
 
 def choose_quick(cases):
-    """Each random test and each critical one has a case. A new test runs whole."""
+    """Each random test has a case, and each critical one a short case. A new test runs whole."""
 
     def limit_of(case):
         return TRUSTED_S if case.nodeid.startswith(TRUSTED) else OTHER_S
 
-    fitting = fit_each_test(cases, limit_of, lambda x: x.is_random or x.is_critical)
+    def may_run(case):
+        return case.seconds <= LONGEST_S or case.is_random or case.nodeid.startswith(GOLDEN_TABLES)
+
+    fitting = fit_each_test(
+        filter(may_run, cases), limit_of, lambda x: x.is_random or x.is_critical
+    )
     whole = {x for x in cases if x.is_new}
     return fitting | fit_tables(cases, ROW_S) | whole
 
 
-def choose_for_ci(cases, longest_s=CI_LONGEST_S):
+def choose_for_ci(cases, longest_s=LONGEST_S):
     """Each test has a case, unless all its cases are long."""
     short = [x for x in cases if x.seconds <= longest_s or x.is_critical]
     fitting = fit_each_test(short, lambda x: CRITICAL_S if x.is_critical else CI_S, lambda _: True)

@@ -44,11 +44,11 @@ CASES = [
     *make_cases("model_check/frontend/test_a.py::table", *[0.0625] * 100, 2),
     *make_cases("model_check/frontend/test_a.py::ci_table", *[0.125] * 20),
     *make_cases("model_check/tla/test_a.py::edge", *[0.08] * 20),
-    *make_cases("model_check/tla/test_a.py::long", 9, 4, 7),
-    *make_cases("impl/test_a.py::random", 9, 4, is_random=True),
+    *make_cases("model_check/tla/test_a.py::long", 2.2, 1, 2),
+    *make_cases("impl/test_a.py::random", 9, 2, is_random=True),
     *make_cases("impl/test_a.py::critical", 1, 1, 1, 1, is_critical=True),
     *make_cases("impl/test_a.py::new", 1, 1, is_new=True),
-    *make_cases("soundness/test_a.py::sound", 5, 5, 5, is_critical=True),
+    *make_cases("soundness/test_a.py::sound", 2, 2, 2, is_critical=True),
 ]
 
 
@@ -63,13 +63,15 @@ def test_ci_has_a_case_of_each_test():
     chosen = choose_for_ci(CASES)
     expected = {"trusted": 2, "edge": 4, "long": 1, "random": 1, "critical": 3, "new": 1}
     assert count_cases(chosen) == expected | {"sound": 3, "table": 96, "ci_table": 20}
-    assert [x.seconds for x in chosen if "long" in x.nodeid] == [4]
+    assert [x.seconds for x in chosen if "long" in x.nodeid] == [1]
     assert choose_for_ci(CASES[::-1]) == chosen
 
 
-def test_a_long_test_is_left_to_the_whole_suite_unless_it_is_critical():
+def test_a_long_test_is_left_to_ci_if_it_is_critical_and_else_to_the_whole_suite():
+    table = make_cases("model_check/frontend/test_acceptance.py::table", 9, is_critical=True)
     plain = make_cases("impl/test_a.py::plain", 9, 7)
     critical = make_cases("impl/test_a.py::critical", 9, 7, is_critical=True)
+    assert choose_quick(plain + critical + table) == {*table}
     assert choose_for_ci(plain + critical) == {critical[1]}
     assert choose_for_all(plain + critical) == {plain[1], critical[1]}
 
