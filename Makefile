@@ -188,7 +188,7 @@ TESTS = $(or $(foreach name,$(ONLY),$(call find_tests,$(name))),--level quick)
 # tests/README.md describes the levels.
 PYTEST := $(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -p tests.levels.plugin
 
-test: lint  ## lint, mypy and the quick tests (about five minutes on two cores; ONLY=frontend tests one package)
+test: lint  ## lint, mypy and the quick tests (5 to 15 minutes on two cores; ONLY=frontend tests one package)
 	$(MAKE) --no-print-directory --jobs 2 pytest $(if $(ONLY),,mypy)
 
 pytest: $(READY_DEV) kernels
@@ -222,7 +222,7 @@ ci-quick: test
 ci-slow: player docs test-chosen
 
 # The first stages use one processor each, so two run at a time. Tests read the built manual.
-test-all: lint kernels  ## the whole suite: also mypy, the manual, the wheel, every lock file and stored sample (about an hour on two cores)
+test-all: lint kernels  ## the whole suite: also mypy, the manual, the wheel, every lock file and stored sample (one to three hours on two cores)
 	$(MAKE) --no-print-directory --jobs 2 $(call output_sync,target) test-wheel docs mypy
 	$(MAKE) --no-print-directory test-all-cases
 

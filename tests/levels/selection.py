@@ -40,7 +40,7 @@ TRUSTED_S, OTHER_S = 0.35, 0.08
 """The recorded time that a test function gets in `make test`, in those folders and elsewhere."""
 CI_S, CRITICAL_S = 0.35, 3
 """The same in CI, for any function and for a critical one."""
-LONGEST_S = 2.5
+LONGEST_S = 2
 """A longer case is left to `make test-all`, or to CI if it is critical."""
 SHORT_S, FUNCTION_S = 2, 8
 """`make test-all` runs the cases that are this short, and gives each function this much time."""
@@ -102,7 +102,8 @@ def choose_quick(cases):
 
 
 def choose_for_ci(cases, longest_s=LONGEST_S):
-    """Each test has a case, unless all its cases are long."""
+    """Each test has a case, unless all its cases are long. `make test` samples the random ones."""
+    cases = [x for x in cases if x.seconds <= longest_s or not x.is_random]
     short = [x for x in cases if x.seconds <= longest_s or x.is_critical]
     fitting = fit_each_test(short, lambda x: CRITICAL_S if x.is_critical else CI_S, lambda _: True)
     whole = {x for x in cases if x.nodeid.startswith(WHOLE_IN_CI)}

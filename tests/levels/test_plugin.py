@@ -36,7 +36,7 @@ def test_slow(n): pass
 DURATIONS = f"""tests/test_a.py
   test_plain quick 0.01
   test_long quick 1
-  test_critical quick 2.2
+  test_critical quick 2
   test_draws quick 1
   test_draws sample 2
   test_cases quick {OTHER_S}
@@ -45,7 +45,7 @@ DURATIONS = f"""tests/test_a.py
 """
 QUICK = {"plain", "new", "draws", "cases[1]", "critical[2]", "only_nightly"}
 CI = {"long", "draws", "cases[2]"}
-ALL = QUICK | CI | {"slow[1]"}
+ALL = QUICK | CI | {"slow[1]", "critical[1]"}
 
 
 @pytest.fixture
@@ -77,7 +77,7 @@ def test_each_test_has_its_level(suite):
     assert run(suite, "pytest", "-n0", TESTS="--level quick")[0] == QUICK
     assert run(suite, "test-chosen", "-n0")[0] == CI
     assert run(suite, "test-all-cases", "-n0")[0] == ALL
-    assert run(suite, "test-rest", "-n0")[0] == {"slow[2]", "critical[1]"}
+    assert run(suite, "test-rest", "-n0")[0] == {"slow[2]"}
 
 
 def test_a_marker_that_names_no_case_fails_its_test(suite):

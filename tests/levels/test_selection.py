@@ -72,8 +72,9 @@ def test_a_long_test_is_left_to_ci_if_it_is_critical_and_else_to_the_whole_suite
     plain = make_cases("impl/test_a.py::plain", 9, 7)
     critical = make_cases("impl/test_a.py::critical", 9, 7, is_critical=True)
     assert choose_quick(plain + critical + table) == {*table}
-    assert choose_for_ci(plain + critical) == {critical[1]}
-    assert choose_for_all(plain + critical) == {plain[1], critical[1]}
+    drawn = make_cases("soundness/test_a.py::drawn", 9, is_critical=True, is_random=True)
+    assert choose_for_ci(plain + critical + drawn) == {critical[1]}
+    assert choose_for_all(plain + critical + drawn) == {plain[1], critical[1], *drawn}
 
 
 def test_a_change_affects_the_tests_of_its_module_and_of_its_importers(tree):
