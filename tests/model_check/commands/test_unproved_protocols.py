@@ -45,3 +45,33 @@ def test_a_protocol_without_a_proof_is_named(tmp_path, suffix, warns):
 def test_the_table_says_why_a_proof_fails(tmp_path):
     result = run("prove", write(tmp_path, PROVED + STRAY_INVARIANT + SECOND_PROOF), "--details")
     assert (result.exit_code, result.output.count("a gap remains")) == (15, 2)
+
+
+@pytest.mark.critical
+def test_the_refinement_of_a_base_does_not_cover_a_variant_with_other_steps(tmp_path):
+    variants = """
+class Fine(Good):
+    @refines(Good)
+    def good(self) -> Good:
+        return Good(x=self.x)
+
+class Bad(Fine):
+    @action
+    def up(self) -> None:
+        self.x = -1
+
+def prove(of, **more):
+    instances = [Model(name="m", protocol=of, integers=(-1, 2), properties=["small"])]
+    return Proof(name=of.__name__, protocol=of, of=of, instances=instances, **more)
+
+PROOFS += [prove(Fine, refinements=["good"]), prove(Bad)]
+"""
+    result = run("prove", write(tmp_path, PROVED + variants))
+    assert (result.exit_code, "no proof covers good" in result.output) == (15, True), result.output
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("kept", ["[Bad]", "(Bad,)", "{Bad}", "{'bad': Bad}"])
+def test_a_variant_that_only_a_collection_holds_is_owed(tmp_path, kept):
+    result = run("prove", write(tmp_path, f"{PROVED}{BAD}\nKEPT = {kept}\ndel Bad\n"))
+    assert (result.exit_code, "Bad" in result.output) == (15, True), result.output

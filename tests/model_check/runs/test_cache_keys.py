@@ -8,6 +8,17 @@ from pathlib import Path
 
 import pytest
 
+from ballotproof import Model, columns, rows
+from ballotproof.model_check.runs.cache_keys import VerdictCacheKeys
+from ballotproof.spec.paxos.flexible import (
+    Acceptor,
+    Ballot,
+    FlexibleVoting,
+    Phase1Quorum,
+    Phase2Quorum,
+    Value,
+)
+
 pytestmark = pytest.mark.critical
 
 HELPERS = """\
@@ -84,3 +95,12 @@ def test_an_edit_of_another_file_invalidates_a_cached_proof(
     assert "(2 cached)" in run_ci()
     Path(file).write_text(texts[file].replace(old, new), encoding="utf-8")
     assert expected in run_ci()
+
+
+def test_two_quorum_systems_of_the_same_size_have_different_keys():
+    sizes = {Acceptor: 4, Ballot: 2, Value: 2}
+    systems = [{Phase1Quorum: rows(2, 2), Phase2Quorum: columns(2, 2)}]
+    systems += [{Phase1Quorum: columns(2, 2), Phase2Quorum: rows(2, 2)}, systems[0]]
+    models = [Model(name="grid", protocol=FlexibleVoting, sizes=sizes, quorums=x) for x in systems]
+    first, other, again = map(VerdictCacheKeys().compute_key, models)
+    assert first == again != other

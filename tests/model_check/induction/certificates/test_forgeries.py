@@ -271,3 +271,15 @@ def test_every_rule_has_a_forgery(tmp_path):
             check_lamp(tmp_path, edits)
         strike_rules(rules, caught.value)
     assert rules == {}
+
+
+def test_a_step_invariant_of_a_local_proof_is_a_goal_of_every_step():
+    def check(*goals):
+        contexts = {i: {"kind": "step", "facts": {}, "goals": x} for i, x in enumerate(goals)}
+        data = {"facts": {}, "goals": ["rises"], "contexts": contexts}
+        checker.LocalSystem(data | {"terms": [], "sorts": {}, "functions": {}}).check_induction()
+
+    check(["rises"], ["rises"])
+    for goals in ((["rises"], []), ([], ["rises"])):
+        with pytest.raises(checker.Rejected, match="a goal is not stated"):
+            check(*goals)
