@@ -23,6 +23,8 @@ GOLDEN_TABLES = (
     "tests/model_check/frontend/test_acceptance.py",
 )
 """One long case of these compares hundreds of inputs, so `make test` has time for it."""
+THEOREMS = "tests/model_check/induction/local/test_theorem.py::test_each_lemma_is_proved"
+"""Every local proof rests on the theorem of a machine, so `make test` proves them all."""
 WHOLE_IN_CI = ("tests/compatibility/", "tests/soundness/")
 WHOLE_IN_ALL = ("tests/old_data/", "tests/proofs/test_records.py::test_a_record_is_up_to_date")
 """`make test-all` opens every stored sample, and replays every lock file."""
@@ -97,7 +99,7 @@ def choose_quick(cases):
     fitting = fit_each_test(
         filter(may_run, cases), limit_of, lambda x: x.is_random or x.is_critical
     )
-    whole = {x for x in cases if x.is_new}
+    whole = {x for x in cases if x.is_new or x.nodeid.startswith(THEOREMS)}
     return fitting | fit_tables(cases, ROW_S) | whole
 
 

@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from ..affected import ROOT
-from .selection import EVIDENCE, GOLDEN_TABLES, OTHER_S, WHOLE_IN_ALL
+from .selection import EVIDENCE, GOLDEN_TABLES, OTHER_S, THEOREMS, WHOLE_IN_ALL
 
 pytestmark = pytest.mark.skipif(
     not (ROOT / "Makefile").exists(), reason="a source distribution has no levels"
@@ -93,7 +93,7 @@ def test_the_time_of_a_new_test_is_recorded(suite):
     assert "  test_new quick" in (suite / "tests/levels/durations.txt").read_text()
 
 
-@pytest.mark.parametrize("start", [*EVIDENCE, *GOLDEN_TABLES, *WHOLE_IN_ALL[1:]])
+@pytest.mark.parametrize("start", [*EVIDENCE, *GOLDEN_TABLES, THEOREMS, *WHOLE_IN_ALL[1:]])
 def test_a_level_names_tests_that_exist(start):
     file, _, name = start.partition("::")
     assert f"def {name}" in (ROOT / file).read_text("utf-8")

@@ -71,7 +71,7 @@ PROOFS += [prove(Fine, refinements=["good"]), prove(Bad)]
 
 
 @pytest.mark.critical
-@pytest.mark.parametrize("kept", ["[Bad]", "(Bad,)", "{Bad}", "{'bad': Bad}"])
-def test_a_variant_that_only_a_collection_holds_is_owed(tmp_path, kept):
-    result = run("prove", write(tmp_path, f"{PROVED}{BAD}\nKEPT = {kept}\ndel Bad\n"))
-    assert (result.exit_code, "Bad" in result.output) == (15, True), result.output
+def test_a_variant_that_only_a_collection_holds_is_owed(tmp_path):
+    for i, kept in enumerate(["[Bad]", "(Bad,)", "{Bad}", "{'bad': Bad}"]):
+        result = run("prove", write(tmp_path, f"{PROVED}{BAD}\nKEPT = {kept}\ndel Bad\n", str(i)))
+        assert (result.exit_code, "Bad" in result.output) == (15, True), result.output

@@ -20,7 +20,7 @@ from ballotproof.model_check.induction.certificates import checker
 from ballotproof.model_check.induction.proof_reuse import find_existing_proof
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.runs.cache_keys import VerdictCacheKeys, is_cacheable
-from ballotproof.model_check.runs.proving.prove import prove
+from ballotproof.model_check.runs.proving.prove import _all_obligations, prove
 from ballotproof.spec.lang import (
     Const,
     Durable,
@@ -373,3 +373,22 @@ def test_the_cache_key_of_a_proof_covers_the_proofs_that_it_inherits() -> None:
         assert all(map(is_cacheable, proofs))
         assert len(set(map(VerdictCacheKeys().compute_key, proofs))) == 2
     assert not is_cacheable(child(heir(Mirrors)))  # the witness is not in the IR
+
+
+class Told(Dials):
+    @invariant
+    def both_in_range(self) -> bool:
+        return all(self.dial[a] + self.told[a, a] <= 4 for a in Node)
+
+
+class HidesWhatIsTold(Told):
+    @refines(Told, restarts=True)
+    def dials(self) -> Told:
+        return Told(dial=self.dial, told=fill((Node, Node), 0))
+
+
+@pytest.mark.critical
+def test_an_invariant_is_inherited_only_if_each_field_that_it_reads_is_copied() -> None:
+    parent = replace(ABSTRACT, protocol=Told, of=Told, instances=[instance(Told)])
+    proof = heir(HidesWhatIsTold, parent, witnesses={}, lemmas={})
+    assert _all_obligations(proof).inherited == ("in_range",)

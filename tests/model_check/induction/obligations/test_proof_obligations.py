@@ -119,3 +119,15 @@ def test_a_proof_may_not_change_an_action() -> None:
 
     with pytest.raises(SpecError, match="choose"):
         generate_obligations(Proof(name="x", protocol=Stricter, of=Consensus))
+
+
+class StartsElsewhere(TwoPhase):
+    def init(self) -> None:
+        super().init()
+        self.decision = Outcome.COMMIT
+
+
+@pytest.mark.critical
+def test_a_proof_may_not_change_the_first_state() -> None:
+    with pytest.raises(SpecError, match=r"BP80\d.*init"):
+        generate_obligations(Proof(name="x", protocol=StartsElsewhere, of=TwoPhase))
