@@ -60,11 +60,11 @@ class Bad(Fine):
     def up(self) -> None:
         self.x = -1
 
-def prove(of, **more):
-    instances = [Model(name="m", protocol=of, integers=(-1, 2), properties=["small"])]
-    return Proof(name=of.__name__, protocol=of, of=of, instances=instances, **more)
+def small(of):
+    return [Model(name="m", protocol=of, integers=(-1, 2), properties=["small"])]
 
-PROOFS += [prove(Fine, refinements=["good"]), prove(Bad)]
+PROOFS += [Proof(name="f", protocol=Fine, of=Fine, instances=small(Fine), refinements=["good"])]
+PROOFS += [Proof(name="b", protocol=Bad, of=Bad, instances=small(Bad))]
 """
     result = run("prove", write(tmp_path, PROVED + variants))
     assert (result.exit_code, "no proof covers good" in result.output) == (15, True), result.output

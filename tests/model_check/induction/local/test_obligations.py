@@ -49,11 +49,12 @@ def test_a_message_of_one_class_does_not_stand_for_one_of_another(obligations):
 
 
 def test_a_kept_answer_serves_only_the_same_assumptions(obligations):
-    goal, answers = t.apply_function(t.Function("goal", (), t.BOOL)), {}
+    goal, other = (t.apply_function(t.Function(x, (), t.BOOL)) for x in ("goal", "other"))
+    answers = {}
 
     def prove(assumed):
         solver = Solver(Axioms(obligations.subject.vocabulary, ()), depth=8, answers=answers)
         solver.assume([assumed])
         return solver.prove(goal, (), Limits(1_000_000))
 
-    assert [prove(goal), prove(t.negate(goal))] == [(), None]
+    assert [prove(x([goal, other])) for x in (t.conjunction, t.disjunction)] == [(), None]
