@@ -73,5 +73,6 @@ PROOFS += [Proof(name="b", protocol=Bad, of=Bad, instances=small(Bad))]
 @pytest.mark.critical
 def test_a_variant_that_only_a_collection_holds_is_owed(tmp_path):
     for i, kept in enumerate(["[Bad]", "(Bad,)", "{Bad}", "{'bad': Bad}"]):
-        result = run("prove", write(tmp_path, f"{PROVED}{BAD}\nKEPT = {kept}\ndel Bad\n", str(i)))
-        assert (result.exit_code, "Bad" in result.output) == (15, True), result.output
+        text = f"{PROVED}{BAD}\nMODELS = instances\nKEPT = {kept}\ndel Bad\n"
+        result = run("check", write(tmp_path, text, str(i)))
+        assert (result.exit_code, "no model checks Bad" in result.output) == (15, True), kept
