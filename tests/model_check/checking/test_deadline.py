@@ -175,11 +175,11 @@ def test_ctrl_c_before_a_proof_is_validated_reports_it_as_open(monkeypatch):
     monkeypatch.setattr(
         f"{PACKAGE}.runs.proving.prove.cross_check_encodings_with_python", interrupt
     )
-    result = run("prove voting raft.election")
+    result = run("prove voting raft.election --no-cache")
     assert result.exit_code == 130
     assert "is not proved, and not refuted: interrupted" in result.stdout.splitlines()[0]
     assert "raft.election" not in result.stdout
-    answer = json.loads(run("prove voting --json").stdout)
+    answer = json.loads(run("prove voting --json --no-cache").stdout)
     assert [(x["proved"], x["exit_code"]) for x in answer["proofs"]] == [(False, 130)]
     assert run("prove voting --certify certificates").exit_code == 130
 

@@ -135,8 +135,7 @@ class Lockstep:
                 self.errors.clear()
                 self.hosts[n].stopped, self.crashes = True, self.crashes + 1
                 self.start(n)
-            elif steps == self.steps:
-                assert not self.hosts[n].disk.store._waiting
+            elif steps == self.steps and not self.hosts[n].disk.store._waiting:
                 del self.states[:-1]
                 return
         pytest.fail("the node does not come to rest")
