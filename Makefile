@@ -188,7 +188,7 @@ TESTS = $(or $(foreach name,$(ONLY),$(call find_tests,$(name))),--level quick)
 # tests/README.md describes the levels.
 PYTEST := $(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -p tests.levels.plugin
 
-test: lint  ## lint, mypy and the quick tests (5 to 15 minutes on two cores; ONLY=frontend tests one package)
+test: lint  ## lint, mypy and the quick tests (5 to 20 minutes on two cores; ONLY=frontend tests one package)
 	$(MAKE) --no-print-directory --jobs 2 pytest $(if $(ONLY),,mypy)
 
 pytest: $(READY_DEV) kernels

@@ -43,7 +43,7 @@ TRUSTED_S, OTHER_S = 0.35, 0.08
 CI_S, CRITICAL_S = 0.35, 3
 """The same in CI, for any function and for a critical one."""
 LONGEST_S = 2
-"""A longer case is left to `make test-all`, or to CI if it is critical."""
+"""A longer case is left to `make test-all`, or to CI if it is critical and not random."""
 SHORT_S, FUNCTION_S = 2, 8
 """`make test-all` runs the cases that are this short, and gives each function this much time."""
 TABLE_S, ROW_S, CI_ROW_S = 6, 0.1, 0.15
