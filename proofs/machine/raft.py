@@ -251,8 +251,8 @@ class Calls(Reads):
         return is_write and self.call_index(c) == index and self.takes_effect(c)
 
 
-class RaftTheorem(Calls):
-    """All lemmas. The last ones say what the step of another server can change."""
+class PlainRaftTheorem(Commits):
+    """The lemmas about logs, and those that say what the step of another server can change."""
 
     ALWAYS = "terms_sound sizes leaders_log acks voters_reached leaders_reached first_leader"
     """Each proof may use these, once they are known."""
@@ -265,8 +265,6 @@ class RaftTheorem(Calls):
         "log_created log_terms_rise led_terms_rise logs_leave_chosen_once leaders_leave_chosen_once"
     )
     """Node code gets these lemmas only in a last attempt, since they have many instances."""
-    OF_LEASES = "own_lease"
-    """Likewise, in an attempt of their own."""
     NOT_GIVEN = "follower_copies configurations_take_turns"
     """These rules would only slow down the proofs of facts."""
 
@@ -326,6 +324,13 @@ class RaftTheorem(Calls):
                 for u in self.terms()
             )
         )
+
+
+class RaftTheorem(PlainRaftTheorem, Calls):
+    """All lemmas."""
+
+    OF_LEASES = "own_lease"
+    """Node code gets these in an attempt of their own, since they have many instances."""
 
 
 MACHINE = MachineDescription(RaftTheorem, Id, RaftView, (raft_guesses,), Entry, CallsInLog)

@@ -31,12 +31,15 @@ from ...spec.nodes.raft_snapshots import InstallSnapshot, RaftSnapshots, Snapsho
 
 
 # --------------------------------------------------------------------------------------- elections
+def remembers_vote(h: History, s: Id, u: int) -> bool:
+    vote, has_voted = h.vote(s), h.has_voted(s, u)
+    return has_voted == (vote is not None) and (not has_voted or vote == h.vote_of(s, u))
+
+
 @fact
 def vote_remembered(h: History, node: Raft) -> bool:
     """A server remembers its vote."""
-    u, vote = node.current_term, h.vote(node.me)
-    has_voted = h.has_voted(node.me, u)
-    return has_voted == (vote is not None) and (not has_voted or vote == h.vote_of(node.me, u))
+    return remembers_vote(h, node.me, node.current_term)
 
 
 @fact

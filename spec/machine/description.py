@@ -17,8 +17,9 @@ class MachineDescription(NamedTuple):
     ids: type[Sort]
     view: type[View]
     guesses: Sequence[ModuleType]  # the patterns of facts for what a variant adds
-    entry: type[Any] | None = None  # the base class of log entries, whose first field is the term
+    entry: type[Any] | None = None  # the base class of log entries, which has the field `term`
     points: Any = None  # a subclass of `LinearizationPoints`, whose fields the machine fills
     types: Mapping[Any, Any] = {}  # the family's type for each that the machine leaves open
     only_values: Mapping[Any, object] = {}  # for a type of which the family uses one value
     phases: Sequence[Callable[[Any], bool]] = ()  # a guess about a node may hold in only one
+    facts: ModuleType | None = None  # those of node code that extends no class with facts

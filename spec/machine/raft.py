@@ -154,7 +154,7 @@ class Cluster(State):
     # A formula ranges over all values. Plain Python takes those that can matter in its run.
     @domain
     def terms(self) -> Iterable[Term]:
-        return range(max(self.run[-1].term(s) for s in Id) + 2)
+        return range(max(self.run[-1].term(s) for s in type(self.me)) + 2)
 
     @domain
     def positions(self) -> Iterable[Position]:
@@ -162,7 +162,7 @@ class Cluster(State):
 
     @domain
     def sets(self) -> Iterable[Servers]:
-        return list_subsets(Id)
+        return list_subsets(type(self.me))
 
     @domain
     def configurations(self) -> Iterable[Payload]:
@@ -460,7 +460,7 @@ class Rules(Replication):
 
     def intersects(self, c: Payload, d: Payload, can: Callable[[Payload, Servers], bool]) -> bool:
         return all(
-            implies(self.can_elect(c, q) and can(d, p), any(s in q and s in p for s in Id))
+            implies(self.can_elect(c, q) and can(d, p), any(s in p for s in q))
             for q in self.sets()
             for p in self.sets()
             if on(self.can_elect(c, q), can(d, p))

@@ -61,6 +61,8 @@ class StartingProof:
     """The abstract machine whose rules are tried first. The proof then has no lemmas yet."""
     faults: tuple[NetworkModel | None, bool | None] = (None, None)
     """With a machine, the network and the restarts that were asked for."""
+    needs_lemmas: bool = True
+    """Whether a proof by the rules of a guessed machine will not do."""
     is_declared: bool = False
     """Whether a file has this proof already."""
 
@@ -141,7 +143,8 @@ def build_starting_proof(
     proved = start.proof.network or SetNetwork()
     others = [m for m in usable if network is None and (m.network or SetNetwork()) != proved]
     proof = replace(start.proof, instances=instances)
-    return replace(start, proof=proof, models=usable, models_on_other_networks=others)
+    start = replace(start, models=usable, models_on_other_networks=others)
+    return replace(start, proof=proof, needs_lemmas=not by_machine)
 
 
 def with_overrides(start: StartingProof, overrides: Sequence[Override]) -> StartingProof:

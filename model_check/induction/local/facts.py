@@ -61,14 +61,20 @@ def list_classes(cluster: type[Any], names: set[str]) -> dict[str, type[Any]]:
     return {x.__name__: x for x in reversed(found) if x.__name__ in names}
 
 
-def find_machine(cluster: type[Any]) -> MachineDescription | None:
-    """Return the machine that a base of the one node class declares. **Errors** SpecError."""
-    roles = roles_of(cluster)
-    for cls in roles[0].__mro__ if len(roles) == 1 else ():
+def find_machine(cluster: type[Any], beside: Iterable[object] = ()) -> MachineDescription | None:
+    """Return the machine that a base of the one node class declares, or else that of a view which
+    the user has written in its files or ``beside`` them. **Errors** SpecError; UsageError."""
+    if len(roles := roles_of(cluster)) != 1:
+        return None
+    (node,) = roles
+    for cls in node.__mro__:
         if (reference := companions_of(cls).machine) is not None:
             found: MachineDescription = load_companion(cls, reference)
-            return found if found.ids is node_types(roles[0]).id else None  # a copy has its own
-    return None
+            return found if found.ids is node_types(node).id else None  # a copy has its own
+    members = [*list_members(node, cluster), *beside]
+    views = (x for x in members if isinstance(x, type) and issubclass(x, View) and is_users(x))
+    own: list[Any] = [x for x in views if hasattr(x, "describe_machine") and _fits(x, node)]
+    return own[-1].describe_machine(node) if own else None
 
 
 def list_members(*classes: type[Any]) -> Iterator[object]:
@@ -96,7 +102,7 @@ def choose_view(default: type[View], members: list[object], node: type[Any]) -> 
     **Errors** UsageError if that field is not annotated with a class.
     """
     views = (x for x in members if isinstance(x, type) and issubclass(x, default))
-    fitting = (x for x in views if _fits(x, node))
+    fitting = (x for x in views if "describe_machine" not in vars(x) and _fits(x, node))
     return [default, *(x for x in fitting if x is not default)][-1]
 
 

@@ -14,13 +14,14 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import is_dataclass
 from enum import EnumType
 from itertools import product
-from types import NoneType
-from typing import Any, get_args, get_origin, get_type_hints
+from types import GenericAlias, NoneType, UnionType
+from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from ....spec.lang.contract.accessors import load_text
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.nodes.life_cycle import field_hints, is_users
 from ....spec.machine.language import Kind, declaration_of
+from ..replicated_log.constant_fields import list_fields_set_to_constants
 from .facts import Fact, Subject
 from .interpreter import closure_of
 from .patterns import MOST_OF_A_PATTERN, Draft, Value, fill_patterns, optional
@@ -79,11 +80,13 @@ class Guesses:
         messages = ((Subject.MESSAGE, x) for x in subject.messages.values())
         for about, cls in ((Subject.NODE, self._node), *messages):
             paths = dict(_list_paths(self._list_new_fields(cls)))
+            places = paths if self._machine.facts is None else self._translate(cls, paths)
             drafts = [
-                x
+                y
                 for f in self._functions
-                if f.__code__.co_argcount == len(PARAMETERS[about]) and _applies_to(f, cls)
-                for x in _fill_in(f, paths)
+                if f.__code__.co_argcount == len(PARAMETERS[about]) and self._applies_to(f, cls)
+                for x in _fill_in(f, places)
+                for y in self._fill_in_entry(x)
             ]
             instances = [*fill_patterns(self._patterns, self._list_values(cls), self._machine)]
             if not self._patterns:  # which go into records and collections themselves
@@ -130,9 +133,42 @@ class Guesses:
         draft = Draft([fact.name, "in_cluster"], [f"return {claim}"])
         return self._define(Subject.CLUSTER, self._cluster, [draft])
 
+    def _is_new(self, cls: type[Any]) -> bool:
+        return is_users(cls) or self._machine.facts is not None
+
+    def _applies_to(self, function: Callable[..., Any], cls: type[Any]) -> bool:
+        """A fact about a class of placeholders is for what a user has added."""
+        declared = [*get_type_hints(function).values()][-2]
+        if is_dataclass(declared):
+            return issubclass(cls, declared)  # type: ignore[arg-type]  # it is a class
+        return self._is_new(cls) or function.__code__.co_argcount == 2
+
+    def _translate(self, cls: type[Any], paths: Mapping[str, Any]) -> dict[str, Any]:
+        """Give the fields the machine's types. Each test of a node's role is a flag too."""
+        types = {x: k for k, x in self._machine.types.items()}
+        made = {k: _replace_types(x, types) for k, x in paths.items()}
+        made |= {f"{k}[{i}]": y for k, x in made.items() for i, y in _list_items(x)}
+        constants = list_fields_set_to_constants(cls) if cls is self._node else {}
+        for name, kind in paths.items() if cls is self._node else ():
+            if isinstance(kind, EnumType):
+                self._names[kind.__name__] = kind
+                made |= {f"{name} == {kind.__name__}.{x}": bool for x in kind.__members__}
+            elif kind is not bool and len(values := constants.get(name, ())) > 1:
+                made |= {f"{name} == {x!r}": bool for x in values}
+        return made
+
+    def _fill_in_entry(self, draft: Draft) -> Iterator[Draft]:
+        """Yield a guess about the ``command`` of an entry for each of its fields."""
+        if self._machine.facts is None or not draft.body[-1].endswith(".command"):
+            yield draft
+            return
+        *first, last = draft.body
+        for name in (x for x in field_hints(self._machine.entry) if x != "term"):
+            yield Draft([*draft.parts, name], [*first, last.removesuffix("command") + name])
+
     def _list_new_fields(self, cls: type[Any]) -> dict[str, Any]:
         if cls is not self._node:
-            return {**field_hints(cls)} if is_users(cls) else {}
+            return {**field_hints(cls)} if self._is_new(cls) else {}
         own = {k for x in cls.__mro__ if is_users(x) for k in vars(x).get("__annotations__", ())}
         return {k: x for k, x in field_hints(cls).items() if k in own}
 
@@ -194,6 +230,7 @@ class Guesses:
         head = f"h: History, {parties}{PARAMETERS[about][-1]}: {cls.__name__}"
         for draft in drafts:
             name, lines = _name_guess(about, cls, draft), "".join(f"    {x}\n" for x in draft.body)
+            lines = re.sub(r"\bin Id\b", f"in {ids}", lines)
             texts[name] = f"@fact\ndef {name}({head}) -> bool:\n{lines}"
         self.texts |= texts
         module = load_text("\n\n".join(texts.values()), self._names) if texts else None
@@ -204,12 +241,22 @@ def _can_import(name: str, x: object) -> bool:
     return callable(x) and getattr(x, "__name__", "") == name
 
 
-def _applies_to(function: Callable[..., Any], cls: type[Any]) -> bool:
-    """A fact about a class of placeholders is for what a user has added."""
-    declared = [*get_type_hints(function).values()][-2]
-    if is_dataclass(declared):
-        return issubclass(cls, declared)  # type: ignore[arg-type]  # it is a class
-    return is_users(cls) or function.__code__.co_argcount == 2
+def _list_items(kind: Any) -> Iterable[tuple[int, Any]]:
+    """Return the positions and types of a tuple of a fixed length."""
+    is_fixed = get_origin(kind) is tuple and ... not in get_args(kind)
+    return enumerate(get_args(kind) if is_fixed else ())
+
+
+def _replace_types(kind: Any, types: Mapping[Any, Any]) -> Any:
+    """Also make a set or a list immutable, as those of the patterns are."""
+    origin, parts = get_origin(kind), tuple(types.get(x, x) for x in get_args(kind))
+    if origin in (Union, UnionType):
+        return Union[parts]  # noqa: UP007  # they are computed
+    if origin is list:
+        return GenericAlias(tuple, (*parts, ...))
+    if origin in COLLECTIONS:
+        return GenericAlias(frozenset if origin is set else origin, parts)
+    return types.get(kind, kind)
 
 
 def _name_guess(about: Subject, cls: type[Any], draft: Draft) -> str:
@@ -217,7 +264,7 @@ def _name_guess(about: Subject, cls: type[Any], draft: Draft) -> str:
 
 
 def _to_name(*parts: str) -> str:
-    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|\W", "_", "_".join(parts)).lower()
+    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|\W+", "_", "_".join(parts)).lower()
 
 
 def _list_paths(fields: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
@@ -256,7 +303,7 @@ def _fill_in(pattern: Any, paths: Mapping[str, Any]) -> Iterator[Draft]:
 
 def _fits(kind: Any, placeholder: Any) -> bool:
     """A field may be optional although its placeholder is not, or the reverse."""
-    return bool(optional(kind) == optional(placeholder))
+    return placeholder is Any or bool(optional(kind) == optional(placeholder))
 
 
 def _list_reads(tree: ast.AST, owner: str) -> list[ast.Attribute]:

@@ -24,7 +24,7 @@ from ...backends.fol.terms import Function, Term
 from .interpreter import Interpreter, Primitive, bind
 from .operations import Choice
 from .values import Family, Maybe, Members, Object, Symbolic, UnreadableError, choose, unspecified
-from .vocabulary import Shape
+from .vocabulary import PAYLOAD, Shape
 
 BEFORE, AFTER = "before", "after"
 
@@ -202,6 +202,8 @@ class Machine:
         a proof assumes the law of a ``Choice``, which no value of that type might meet."""
         value = self.interpreter.call(self.interpreter.read_attribute(view, name), *arguments)
         method = f"the method `{name}` of the view"
+        if value is None and self._signature_of(name).result.sorts == (PAYLOAD,):
+            return None  # the view leaves this parameter open
         if isinstance(value, Choice):
             raise UnreadableError(f"`last`, `first` or `some` in {method}")
         try:

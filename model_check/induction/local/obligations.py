@@ -339,7 +339,8 @@ class Obligations:
             request = self._wrap(
                 request, next(x.sort for x in action.parameters if x.name == "request")
             )
-        seen = subject.node_in(case.fields, s), subject.cluster_in(case.fields), request
+        sender = case.parameters.get("sender") if action.name == "receive" else None
+        seen = subject.node_in(case.fields, s), subject.cluster_in(case.fields), request, sender
 
         def assumed() -> Iterator[Term]:
             yield from (*context.assumed(), *machine.observe(subject.view, *seen))

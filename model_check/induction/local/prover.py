@@ -229,6 +229,8 @@ class LocalProver:
         if name not in self._of_clauses:  # nothing else needs them, and they have many instances
             alive = {*alive}.difference(self._of_clauses)
         is_guess = name in self._guesses and self._obligations.subjects[name] != "cluster"
+        # Code that inherits no facts has only guesses for the hard ones.
+        is_guess &= self._obligations.subject.description.facts is None
         return attempts.prove(name, goal, alive, is_guess=is_guess)
 
 

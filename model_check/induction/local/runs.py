@@ -164,7 +164,8 @@ class Sampler:
         if (node := step.arguments.get("node")) not in [*self._ids]:
             return step
         request = step.arguments.get("request") if step.action == "request" else None
-        view = self._view(step.state, step.after.nodes[node], step.after, request)
+        sender = step.arguments.get("sender") if step.action == "receive" else None
+        view = self._view(step.state, step.after.nodes[node], step.after, request, sender)
         return step._replace(state=self._machine(step.state.run, view, node))
 
     def take(self, snapshot: Snapshot, name: str, arguments: tuple[Any, ...]) -> Snapshot | None:

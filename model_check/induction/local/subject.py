@@ -60,6 +60,8 @@ class LocalSubject:
         self.has_calls = (
             "linearizable" in conditions.goals and description_of(self.cluster).has_history
         )
+        if self.has_calls and description.points is None:
+            raise Unsupported("its machine has no calls of clients")
         own = (
             p for p in conditions.invariants if not (self.has_calls and p.name == "linearizable")
         )

@@ -161,7 +161,7 @@ class Vocabulary:
         if isinstance(kind, type) and issubclass(kind, Sort):
             sort = f"%{escape_name(kind.__name__)}"
             return Shape((sort,), lambda x: x[0], partial(_flatten_scalar, sort), sort)
-        if kind in self.types.values() and is_dataclass(kind):
+        if isinstance(kind, type) and is_dataclass(kind):
             return _make_record(kind, {k: self.shape_of(x) for k, x in field_hints(kind).items()})
         raise UnreadableError(f"a value of the type {getattr(kind, '__name__', kind)}")
 
@@ -180,7 +180,7 @@ class Vocabulary:
 
     def all_values(self, cls: type[Sort]) -> Members:
         """Return the elements of a sort. Those of a sort of quorums are sets."""
-        if cls is self.ids:
+        if self.types.get(cls, cls) is self.ids:
             return self.set_of_ids(lambda _: t.TRUE, self.sets.everything)
         return Members(lambda _: t.TRUE, lambda: [self._list_elements(cls)])
 
@@ -214,12 +214,13 @@ class Vocabulary:
 
     # ---------------------------------------------------------------------------------- entries
     def make_entry(self, name: str, fields: Sequence[Symbolic]) -> LogEntry:
-        """Return an entry of the class with this name. Its first field is its term."""
+        """Return an entry of the class with this name."""
         if name not in self._entries:
             raise UnreadableError(f"{name}, which no log of the protocol has")
-        names = [k for k, _ in self._entries[name].fields[1:]]
+        given = dict(zip((k for k, _ in self._entries[name].fields), fields, strict=True))
+        term, names = to_term(given.pop("term")), [*given]
         shapes = [self.shape_of(self._entry_fields[k]) for k in names]
-        parts = [x for shape, y in zip(shapes, fields[1:], strict=True) for x in shape.flatten(y)]
+        parts = [x for k, shape in zip(names, shapes, strict=True) for x in shape.flatten(given[k])]
         make = Function(f"entry/new.{escape_name(name)}", tuple(x.sort for x in parts), PAYLOAD)
         if make not in self.axioms:
             xs = [t.variable(f"x{i}", x) for i, x in enumerate(make.domain)]
@@ -229,7 +230,7 @@ class Vocabulary:
             )
             law = t.conjunction((self._has_class(made, name), *map(t.equal, read, xs)))
             self.axioms[make] = [t.forall(xs, t.TRUE, law, [(made,)])]
-        return LogEntry(to_term(fields[0]), t.apply_function(make, parts))
+        return LogEntry(term, t.apply_function(make, parts))
 
     def list_members_of_entries(self) -> Iterator[Term]:
         """Yield the hints to try each server in each set of an entry, as the code's ``==`` does."""

@@ -93,7 +93,7 @@ def _format_facts(local: LocalReport, *, details: bool, written: bool) -> Iterat
     is_advised = local.guessed and not (details or written)
     yield f"  each handler obeys the rules, given {counts} facts{advice if is_advised else ''}"
     if details:
-        yield from (f"    {x}" for text in local.guessed.values() for x in text.splitlines())
+        yield from (f"    {x}".rstrip() for text in local.list_guesses() for x in text.splitlines())
 
 
 def format_meaning(log: LogReport) -> Iterator[str]:

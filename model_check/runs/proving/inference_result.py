@@ -60,6 +60,8 @@ class LocalReport(NamedTuple):
     shipped: tuple[str, ...] = ()
     written: tuple[str, ...] = ()
     guessed: Mapping[str, str] = {}
+    view: str = ""
+    """The text of the view, if that is guessed too."""
     unproved: Mapping[str, str] = {}
     """The user's facts that are left out, each with its place and a step that may break it."""
     failure: tuple[str, ...] = ()
@@ -69,6 +71,9 @@ class LocalReport(NamedTuple):
     """The actions and arguments of a run of the code that has the failure, if one is known."""
     is_quiet: bool = False
     """Whether the machine does not apply, so that the failure says nothing about the code."""
+
+    def list_guesses(self) -> list[str]:
+        return [*filter(None, [self.view, *self.guessed.values()])]
 
 
 @dataclass(frozen=True, kw_only=True)

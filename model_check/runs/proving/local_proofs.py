@@ -79,11 +79,11 @@ class LocalProof:
     ) -> None:
         self.conditions, self._settings, self._cache = _keep_goals(conditions), settings, cache
         cluster = conditions.proof.of
-        monitored, self._clauses = (
-            _add_monitors(self.conditions, settings) if has_clauses else (self.conditions, {})
-        )
+        self._owed = _list_owed_clauses(conditions, settings) if has_clauses else []
+        monitored, self._clauses = _add_monitors(self.conditions, self._owed)
         (self.node,) = roles_of(cluster)
-        members = [*list_members(self.node, cluster), *list_members_beside(conditions.proof)]
+        members = [*vars(machine.facts).values()] if machine.facts else []
+        members += [*list_members(self.node, cluster), *list_members_beside(conditions.proof)]
         self.subject = subject = LocalSubject(monitored, machine, members)
         self.written = self._name_apart(select_facts(members, self.node, cluster, subject.messages))
         self.guesses = Guesses(subject, cluster, self.written)
@@ -142,6 +142,11 @@ class LocalProof:
         if is_users(self.subject.description.theorem):  # the tests prove those that are shipped
             prove_theorem(self.subject.description, self._settings.jobs)
         return True
+
+    @property
+    def has_all_clauses(self) -> bool:
+        """Whether the finished proof has each clause of the contract that needs a monitor."""
+        return all(x in self._clauses and INVARIANTS[x] in self.result.alive for x in self._owed)
 
     def list_broken(self) -> list[str]:
         """Return the rules that a sampled run has broken, and then the written facts."""
@@ -280,8 +285,17 @@ def _observes_whole_nodes(spec: n.Spec) -> bool:
     )
 
 
+def _list_owed_clauses(conditions: VerificationConditions, settings: ProverSettings) -> list[str]:
+    proof = conditions.proof
+    if contract_of(proof.protocol) is None:
+        return []
+    plan = plan_clauses(model_without_sort_sizes(proof, proof.protocol))
+    owed = (*plan.monitored, *plan.left_out, *(plan.evident if settings.certifies else ()))
+    return [x for x in INVARIANTS if x in owed]
+
+
 def _add_monitors(
-    conditions: VerificationConditions, settings: ProverSettings
+    conditions: VerificationConditions, clauses: list[str]
 ) -> tuple[VerificationConditions, dict[str, list[str]]]:
     """Return the conditions with the monitors of order and validity, and the invariants of each.
     A monitor changes no step, so what holds with it holds without it. One that would replace a
@@ -289,11 +303,9 @@ def _add_monitors(
     nodes, since it would compare the monitors' fields too."""
     proof, added = conditions.proof, dict[str, list[str]]()
     cluster: Any = proof.protocol
-    if contract_of(cluster) is None or _observes_whole_nodes(conditions.spec):
+    if not clauses or _observes_whole_nodes(conditions.spec):
         return conditions, {}
-    plan = plan_clauses(model_without_sort_sizes(proof, cluster))
-    owed = (*plan.monitored, *plan.left_out, *(plan.evident if settings.certifies else ()))
-    for clause in (x for x in INVARIANTS if x in owed):
+    for clause in clauses:
         for monitor in list_monitors(proof.of, clause)[:1]:
             made = monitor(cluster)
             names = [x for x in methods_of(made, "invariant") if x != "linearizable"]

@@ -28,7 +28,7 @@ from ...induction.bounded.smallest_cti import find_smallest_cti
 from ...induction.candidate_model import CandidateModel, find_candidate_model
 from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.starting_proof import StartingProof
-from ...induction.local.facts import find_machine
+from ...induction.local.facts import find_machine, list_members_beside
 from ...induction.obligations.proof_obligations import (
     generate_obligations,
     model_without_sort_sizes,
@@ -184,7 +184,7 @@ class ProofRun:
         has_more = proof.is_argument or proof.rankings or proof.refinements or self.options.cells
         if proof.protocol is not proof.of or has_more or methods_of(proof.of, "lemma"):
             return None
-        if (machine := find_machine(proof.of)) is None:
+        if (machine := find_machine(proof.of, list_members_beside(proof))) is None:
             return None
         start = StartingProof(proof, (proof.of,), models=proof.instances, is_declared=True)
         start = replace(start, machine=machine, faults=(proof.network, proof.restarts))

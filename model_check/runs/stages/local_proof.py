@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
+from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import roles_of
@@ -14,13 +16,16 @@ from ...induction.inference.starting_proof import StartingProof
 from ...induction.local.values import UnreadableError
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ..plans.stage import NotApplicable, Open, Outcome, Turn
-from ..proving.inference_result import LocalReport
+from ..proving.inference_result import MISREADINGS, LocalReport
 from ..proving.local_proofs import LocalProof
 from ..proving.local_report import describe_failure, describe_proof
 from ..proving.proof_settings import select_goals
 from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import Refuter
 from .majorities import assume_majorities
+
+if TYPE_CHECKING:
+    from ...induction.replicated_log.history import History
 
 HARMLESS = (
     "  no sampled run goes on from there to a violation, so the variant may need other facts, or "
@@ -85,13 +90,37 @@ def _attempt(subject: ProofSubject) -> Outcome | None:
         is_proved = proof.prove(subject.status.report, lambda: is_brief)
     if not is_proved:
         return None if is_brief else _follow_failure(subject, proof)
+    return _conclude(subject, start, proof)
+
+
+def attempt_by_guess(subject: ProofSubject, history: History) -> Outcome | None:
+    """Prove a Raft of the user's own, with the view that its guessed fields give. Unless the user
+    has written a fact, a failure is brief and says nothing."""
+    from ...induction.replicated_log.raft_view import IMPORTS, write_view  # noqa: PLC0415  # slow to load
+
+    with suppress(UnreadableError, *MISREADINGS):
+        if (view := write_view(history)) is None:
+            return None
+        start = replace(subject.start, machine=view.machine, functions=IMPORTS)
+        proof = _begin(subject, start, subject.given.conditions)
+        is_brief = not any(is_users(x.function) for x in proof.written)
+        if not proof.prove(subject.status.report, lambda: is_brief):
+            return None if is_brief else _follow_failure(subject, proof)
+        if proof.has_all_clauses:  # otherwise lemmas may prove more
+            return _conclude(subject, start, proof, view.text)
+    return None
+
+
+def _conclude(
+    subject: ProofSubject, start: StartingProof, proof: LocalProof, view: str = ""
+) -> Outcome | None:
     subject.begin_phase("comparing the formulas with Python")
     result = proof.validate()
     if result.code not in (ExitCode.HOLDS, ExitCode.VACUOUS):
         return None  # the later stages report a false assumption
-    subject.local = describe_proof(proof)
-    start = replace(start, functions=proof.guesses.modules)
-    source = ProofSource(start, facts=[*subject.local.guessed.values()])
+    subject.local = describe_proof(proof)._replace(view=view)
+    start = replace(start, functions={**start.functions, **proof.guesses.modules})
+    source = ProofSource(start, facts=subject.local.list_guesses())
     return subject.conclude(subject.build_inference_result(source, result))
 
 

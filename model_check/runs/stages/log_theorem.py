@@ -1,5 +1,7 @@
 """The stages that apply the theorem of replicated logs to node code.
 
+A Raft of the user's own is first tried by the rules of Raft, with the guesses of its fields.
+
 A variant of a base that has an inferred proof starts from those lemmas.
 
 If the base has only a written proof, or if the variant has invariants of its own, the written
@@ -21,6 +23,7 @@ from ..proving.drafts import Draft, Drafts, source_of_lemmas
 from ..proving.inference_result import MISREADINGS, InferenceResult
 from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import Refuter
+from .local_proof import attempt_by_guess
 
 NO_LOG = NotApplicable("the protocol is not read as a replicated log")
 
@@ -100,6 +103,9 @@ def _apply_theorem(subject: ProofSubject, turn: Turn) -> Drafts[Outcome]:
     turns = 0 if subject.is_variant_of_log else Refuter.FIRST_TURNS  # a variant has had these turns
     if violation := subject.refuter.continue_swarm_search(turns):
         return subject.refute(violation)
+    is_own = not (start.inherited or start.needs_lemmas)
+    if is_own and (outcome := attempt_by_guess(subject, history)):
+        return outcome
     source, reason, log, closed = logs.attempt_log_proof(
         start,
         history,

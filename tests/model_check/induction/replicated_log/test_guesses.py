@@ -191,4 +191,4 @@ class Proposer(Node[Id, int]):
 
 
 def test_an_int_that_only_gets_constants_is_a_mode():
-    assert list_fields_set_to_constants(Proposer) == {"phase"}
+    assert list_fields_set_to_constants(Proposer).keys() == {"phase"}
