@@ -16,7 +16,7 @@ from typing import Any, get_args
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.node import Node, node_types
-from ...spec.lang.nodes.life_cycle import field_hints
+from ...spec.lang.nodes.life_cycle import field_hints, nested_hints
 from ...spec.lang.source import class_span, written_hints_of
 from ...spec.machine.description import MachineDescription
 from ...spec.machine.language import fact
@@ -116,15 +116,17 @@ class LogView(RaftView):
     def describe_machine(cls, node: type[Any]) -> MachineDescription:
         """**Errors** UsageError if a method is missing, or `log` does not name its entries."""
         kept = {x for x in (*NEEDED, "vote", "has_voted") if getattr(cls, x) is getattr(LogView, x)}
-        missing = [x for x in NEEDED if x in kept] + ["vote"] * (kept >= {"vote", "has_voted"})
+        missing = [f"`{x}`" for x in NEEDED if x in kept]
+        missing += ["`vote` or `has_voted`"] * (kept >= {"vote", "has_voted"})
         if missing:
-            raise UsageError(f"{class_span(cls)}: {cls.__name__} needs the method `{missing[0]}`")
+            raise UsageError(f"{class_span(cls)}: {cls.__name__} needs the method {missing[0]}")
         ids: Any = node_types(node).id
         entry, *_ = get_args(written_hints_of(cls.log).get("return")) or [None]
-        if field_hints(entry).get("term") is not int:
+        if field_hints(entry).get("term") is not int or entry not in nested_hints(node):
             raise UsageError(
                 f"{class_span(cls)}: the method `log` of {cls.__name__} needs an annotation such "
-                "as `-> Sequence[Entry]`, where Entry is a record with the field `term: int`"
+                "as `-> Sequence[Entry]`, where Entry is the class of the node's entries, which "
+                "has the field `term: int`"
             )
         return MachineDescription(
             PlainRaftTheorem,

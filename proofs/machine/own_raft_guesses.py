@@ -12,6 +12,7 @@ from ...spec.machine.language import fact
 from ...spec.machine.raft import History
 from ...spec.nodes.raft import Entry, Id
 from .raft_guesses import (
+    are_whole_log,
     follow_index,
     follows_index,
     is_committed_by,
@@ -29,7 +30,7 @@ from .raft_guesses import (
 __all__ = [
     "follow_index", "follows_index", "is_committed_by", "is_end_of_candidate", "is_entry_of_leader",
     "is_for_another", "is_from_leader", "is_not_negative", "is_stored_by_sender", "is_stored_if",
-    "is_vote", "is_vote_if",
+    "is_vote", "is_vote_if", "are_whole_log",
 ]  # fmt: skip
 
 
@@ -52,6 +53,7 @@ class Message:
     x: int
     y: int
     flag: bool
+    server: Id
     value: Any
     entry: Entry
     entries: tuple[Entry, ...]
@@ -113,8 +115,9 @@ def are_natural(h: History, node: Server) -> bool:
 
 @fact
 def are_indices(h: History, node: Server) -> bool:
-    end = h.length(node.me) + 1
-    return not h.leads(node.me) or all(1 <= n <= end for n in node.by_peer.values())
+    return not h.leads(node.me) or all(
+        1 <= n <= h.length(node.me) + 1 for n in node.by_peer.values()
+    )
 
 
 @fact
@@ -129,11 +132,22 @@ def are_stored(h: History, node: Server) -> bool:
 
 @fact
 def are_stored_for_leader(h: History, node: Server) -> bool:
-    u = h.term(node.me)
-    return not h.leads(node.me) or all(h.has_acked(s, u, n) for s, n in node.by_peer.items())
+    return not h.leads(node.me) or all(
+        h.has_acked(s, h.term(node.me), n) for s, n in node.by_peer.items()
+    )
 
 
 # --------------------------------------------------------------------------------------- a message
+@fact
+def is_sender(h: History, sender: Id, to: Id, m: Message) -> bool:
+    return m.server == sender
+
+
+@fact
+def is_within_log(h: History, sender: Id, to: Id, m: Message) -> bool:
+    return m.x <= h.committed(m.term) and m.x <= len(m.entries)
+
+
 @fact
 def is_within_entries(h: History, sender: Id, to: Id, m: Message) -> bool:
     return m.x <= h.committed(m.term) and m.x <= m.y + len(m.entries)

@@ -16,6 +16,7 @@ from typing import get_args
 from ....spec.lang.callees import names_in
 from ....spec.lang.model import constants_of, sorts_of
 from ....spec.lang.node import node_types
+from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.source import method_ast, written_hints_of
 from ....spec.lang.values import SubsetOf
 from ..inference.terms import Term, arithmetic, compare, fold, loop, name, variable
@@ -34,6 +35,8 @@ def guess_quorums(subject: Subject, of_leaders: set[str]) -> dict[str, Term]:
         x for c in subject.roles[::-1] for x in inspect.getmembers_static(c, inspect.isfunction)
     )
     methods = {k: x for k, x in methods.items() if not _is_language(x)}
+    named = ((k, x.__globals__.get(k)) for x in methods.values() for k in names_in(x.__code__))
+    methods = {k: x for k, x in named if inspect.isfunction(x) and is_users(x)} | methods
     calls = {k: methods.keys() & {*names_in(x.__code__)} for k, x in methods.items()}
     electing = {k for k, x in methods.items() if of_leaders.intersection(_written_in(x))}
     electing |= {k for k in methods if calls[k] & electing}

@@ -70,7 +70,7 @@ def describe_failure(proof: LocalProof) -> LocalReport:
         timer = f"{name} {step.arguments.get('timer')}"
         context = next((x for x in contexts if x.name in (name, timer)), None)
         lines = [*_explain(proof, context, name if context is None else context.name, goal)]
-        said = (*lines, *_show_step(step))
+        said = (*lines, *(() if goal == QUORUMS else _show_step(step)))
         return LocalReport(failure=said, heading=len(lines), trail=step.trail)
     root, *later = failure.list_chain()
     lines = [*_explain(proof, root.context, root.context.name, root.goal)]
@@ -181,6 +181,8 @@ def _show_step(step: Step, lead: str = "") -> Iterator[str]:
 
 def _list_known(proof: LocalProof, failure: Failure) -> Iterator[str]:
     """Say what the proof knew of the message at hand, and of the user's fields."""
+    if failure.goal == QUORUMS:
+        return
     if failure.context.name in (OTHERS_STEP, LATER_STEP):
         yield (
             "  the rules allow such a step; if only your code rules it out, state the fact about "

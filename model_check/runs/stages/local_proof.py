@@ -37,7 +37,8 @@ BRIEF = "a brief attempt does not prove it by the rules"
 
 
 def run(subject: ProofSubject, _: Turn) -> Outcome:
-    """If it fails, the later stages start from the lemmas of the variant's base."""
+    """If it fails, the later stages start from the lemmas of the variant's base. They know nothing
+    of a view that the user has written for a Raft without a base."""
     start = subject.start
     if start.machine is None:
         return NotApplicable("the protocol declares no machine")
@@ -54,7 +55,8 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
         return subject.conclude(subject.build_incomplete_result(BRIEF))
     subject.status.notice = notice
     with_lemmas = start.with_lemmas_of_base()
-    if subject.local and not subject.local.is_quiet and _has_feature_without_lemmas(with_lemmas):
+    is_last = start.machine.facts is not None or _has_feature_without_lemmas(with_lemmas)
+    if subject.local and not subject.local.is_quiet and is_last:
         refuter = subject.refuter
         found = refuter.continue_swarm_search(Refuter.LAST_TURNS) or refuter.check_models_briefly()
         if found:

@@ -50,6 +50,11 @@ MARKED_VOTE = {
     "self.voted_for in (None, candidate)": "not self.voted",
     "self.voted_for = candidate": "self.voted = True",
 }
+NAMED_CANDIDATE = {
+    "    last_log_term: int\n": "    last_log_term: int\n    candidate: Server\n",
+    "self.term_at(last)))": "self.term_at(last), self.me))",
+    "self.send(candidate, ": "self.send(m.candidate, ",
+}
 
 
 def prove(*arguments):
@@ -79,8 +84,8 @@ def test_the_rules_prove_it_without_a_written_word(name, tmp_path):
     assert (run.exit_code, BY_RULES in run.stdout) == (0, True), run.output
 
 
-def test_a_node_may_store_only_that_it_has_voted(few_runs, tmp_path):
-    run = prove(write_figure_2(tmp_path, MARKED_VOTE))
+def test_a_node_may_store_only_that_it_has_voted_and_answer_a_named_candidate(few_runs, tmp_path):
+    run = prove(write_figure_2(tmp_path, MARKED_VOTE | NAMED_CANDIDATE))
     assert (run.exit_code, BY_RULES in run.stdout) == (0, True), run.output
     assert "def has_voted(self) -> bool:\n            return self.node.voted\n" in run.stdout
 
@@ -121,7 +126,8 @@ def test_the_solver_alone_rejects_an_unsafe_edit(old, new, broken, tmp_path):
     ("old", "new", "said"),
     [
         ("def applies(", "def applied(", "View needs the method `applies`"),
-        ("def vote(", "def voted(", "View needs the method `vote`"),
+        ("def vote(", "def voted(", "View needs the method `vote` or `has_voted`"),
+        ("Sequence[Entry]", "Sequence[VoteResult]", "the class of the node's entries"),
         (" -> Sequence[Entry]", "", "needs an annotation such as `-> Sequence[Entry]`"),
     ],
 )

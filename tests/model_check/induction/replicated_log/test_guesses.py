@@ -1,8 +1,11 @@
 """Each guess about the fields, and each kind of local lemma, on a protocol that needs it."""
 
+from pathlib import Path
+
 import pytest
 
 from ballotproof import Node, Sort
+from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.induction.inference.term_source import format_term
 from ballotproof.model_check.induction.replicated_log import runs
 from ballotproof.model_check.induction.replicated_log.constant_fields import (
@@ -192,3 +195,19 @@ class Proposer(Node[Id, int]):
 
 def test_an_int_that_only_gets_constants_is_a_mode():
     assert list_fields_set_to_constants(Proposer).keys() == {"phase"}
+
+
+def test_a_quorum_is_found_in_a_function_of_the_module(tmp_path):
+    file = Path(
+        copy(
+            "raft_thesis",
+            tmp_path,
+            "len(peers) > len(Peer) // 2",
+            "any(q <= peers for q in Quorum)",
+        )
+    )
+    sort = "class Quorum(QuorumOf[Peer]): ...\n\n\ndef is_majority("
+    file.write_text(file.read_text().replace("def is_majority(", sort))
+    (cluster, *_) = (x.model.protocol for x in find_models(str(file)))
+    guessed = guess_quorums(Subject(cluster, (), *roles_of(cluster)), set())
+    assert "in Quorum" in format_term(guessed["is_election_quorum"])
