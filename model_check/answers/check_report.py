@@ -155,7 +155,8 @@ def _list_lines(result: ModelResult) -> Iterator[str]:
         yield f"not compared with {evidence.remarks.reference}, which is too slow for {slow}"
     yield from format_resume_command(evidence)
     outcome = result.outcome
-    if outcome and outcome.expect is not None and outcome.as_expected is None and outcome.verdict:
+    is_complete = outcome is not None and isinstance(outcome.verdict, Holds)
+    if is_complete and outcome and outcome.expect is not None and outcome.as_expected is None:
         yield from format_expectation_result(outcome, PLAIN)  # its count was not compared
 
 

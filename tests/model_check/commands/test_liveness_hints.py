@@ -62,9 +62,14 @@ PROOFS = [Proof(
     [
         (["prove", "--bounded", "-j1"], "not the rankings or the refinements"),
         (["prove", "-j1"], "check a `Model` in `MODELS` with its sizes"),
-        (["check", "--size", "Node=2"], "name a protocol that has it: barrier.py::Barrier\n"),
     ],
 )
 def test_the_output_says_what_to_do(tmp_path: Path, command: list[str], text: str) -> None:
     (file := tmp_path / "barrier.py").write_text(SOURCE, encoding="utf-8")
     assert text in CliRunner().invoke(main, [*command, str(file)]).output
+
+
+def test_a_size_for_the_abstract_protocol_names_the_one_with_that_sort(tmp_path: Path) -> None:
+    (file := tmp_path / "barrier.py").write_text(SOURCE, encoding="utf-8")
+    said = CliRunner().invoke(main, ["check", "--size", "Node=2", f"{file}::Atomic"]).output
+    assert "name a protocol that has it: barrier.py::Barrier" in said

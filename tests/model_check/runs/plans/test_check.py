@@ -43,7 +43,7 @@ def run(*words):
 
 
 def raising(error):
-    def stop(*_):
+    def stop(*_, **__):
         raise error
 
     return stop
