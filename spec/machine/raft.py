@@ -154,7 +154,7 @@ class Cluster(State):
     # A formula ranges over all values. Plain Python takes those that can matter in its run.
     @domain
     def terms(self) -> Iterable[Term]:
-        return range(max(self.run[-1].term(s) for s in type(self.me)) + 2)
+        return range(max(x.term(x.me) for x in self.run) + 2)
 
     @domain
     def positions(self) -> Iterable[Position]:
@@ -162,7 +162,8 @@ class Cluster(State):
 
     @domain
     def sets(self) -> Iterable[Servers]:
-        return list_subsets(type(self.me))
+        ids: Any = type(self.me)
+        return list_subsets(ids)
 
     @domain
     def configurations(self) -> Iterable[Payload]:
