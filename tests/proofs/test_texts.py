@@ -230,6 +230,7 @@ def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
     used |= {f"{package}.impl.searches.{name}" for name in searches}
     machine = ("raft", "raft_logs", "raft_view", "raft_facts", "feature_facts", "raft_guesses")
     machine += ("paxos", "paxos_facts", "paxos_guesses", "multi_paxos_facts", "multi_paxos_guesses")
+    machine += ("own_raft", "own_raft_guesses")
     used |= {f"{package}.machine.{name}" for name in machine}
     used.add(f"{package}.nodes.hints")
     assert {f"{package}.{name}" for name in shipped_modules(package)} <= used
