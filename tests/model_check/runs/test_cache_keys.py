@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -18,6 +19,7 @@ from ballotproof.spec.paxos.flexible import (
     Phase2Quorum,
     Value,
 )
+from ballotproof.spec.raft import election
 
 pytestmark = pytest.mark.critical
 
@@ -104,3 +106,10 @@ def test_two_quorum_systems_of_the_same_size_have_different_keys():
     models = [Model(name="grid", protocol=FlexibleVoting, sizes=sizes, quorums=x) for x in systems]
     first, other, again = map(VerdictCacheKeys().compute_key, models)
     assert first == again != other
+
+
+def test_the_key_of_a_model_with_restarts_does_not_depend_on_an_earlier_model():
+    without, restarting = (replace(election.MODELS[0], restarts=n) for n in (0, 1))
+    keys = VerdictCacheKeys()
+    keys.compute_key(without)
+    assert keys.compute_key(restarting) == VerdictCacheKeys().compute_key(restarting)

@@ -112,6 +112,7 @@ require(s in subsets(self.group)); require(len(s) > self.f); self.acks[a] = s
 ? any(len(q) > self.f and q <= self.acks[a] for q in subsets(Node))
 xs = [self.term[b] for b in self.group]; ? len(xs) == len(set(xs))
 xs = [m.sender for m in self.log if m.term > 0]; ? len(set(xs)) < len(xs)
+xs = [self.term[b] for b in self.group | {a}]; ? len(xs) == len(set(xs))
 ? len(set(self.log)) != len(self.log)
 ? len({m.sender for m in self.sent}) == len(self.sent)
 ? len(set(self.heard.values())) == len(self.heard)

@@ -91,6 +91,11 @@ def test_a_wrong_justification_is_refused_at_its_line(name, tmp_path):
     assert message in " ".join(said.split())
 
 
+def test_a_circle_through_a_later_citation_is_refused(tmp_path):
+    _, said = prove(tmp_path, define("bad", BAD, 'follows_from=["goal", "bad"]'))
+    assert "a circle" in said
+
+
 def test_an_order_of_the_users_own_is_refused(tmp_path):
     lemma = define("bad", BAD, "induction=lambda m: m.stamp")
     assert "error[BP" in prove(tmp_path, lemma, protocol=OWN_ORDER)[1]

@@ -3,15 +3,25 @@
 import pytest
 
 from ballotproof.model_check.backends.fol import terms as t
-from ballotproof.model_check.induction.local.obligations import LATER_STEP, Obligations
+from ballotproof.model_check.induction.local.attempts import Attempts
+from ballotproof.model_check.induction.local.obligations import (
+    ANY_STATE,
+    DEFINED,
+    FIRST_STATE,
+    LATER_STEP,
+    Obligations,
+)
 from ballotproof.model_check.induction.local.solver import Axioms, Limits, Solver
+from ballotproof.model_check.induction.solving.prover import ProverSettings
 
 from .attempts import begin
 
 pytestmark = pytest.mark.critical
 
 TEXT = """
-from ballotproof import Cluster, step_invariant
+from ballotproof import Cluster, invariant, step_invariant
+from ballotproof.spec.machine.language import fact
+from ballotproof.spec.machine.paxos import History
 from ballotproof.spec.nodes.paxos import *
 
 class Mine(Paxos): ...
@@ -20,6 +30,18 @@ class Mines(PaxosCluster, Cluster[Mine]):
     @step_invariant
     def stays(self, after: "Mines") -> bool:
         return all(after.nodes[s].promised == self.nodes[s].promised for s in Id)
+
+    @invariant
+    def divides(self) -> bool:
+        return all(0 // self.nodes[s].round == 0 for s in Id)
+
+@fact
+def to_itself(h: History, sender: Id, to: Id, m: Prepare) -> bool:
+    return sender == to
+
+@fact
+def below_itself(h: History, node: Mine) -> bool:
+    return node.round in range(node.round)
 """
 
 
@@ -58,3 +80,26 @@ def test_a_kept_answer_serves_only_the_same_assumptions(obligations):
         return solver.prove(goal, (), Limits(1_000_000))
 
     assert [prove(x([goal, other])) for x in (t.conjunction, t.disjunction)] == [(), None]
+
+
+def follows(obligations, context, goal):
+    (found,) = (x for x in obligations.list_contexts() if x.name == context)
+    formula = {**found.rules, **found.goals}[goal]()
+    attempts = Attempts(obligations, found, ProverSettings(), {}, 0)
+    return attempts.prove(goal, formula, (), is_guess=True) is not None
+
+
+def test_each_invariant_must_be_free_of_errors(obligations):
+    assert not follows(obligations, ANY_STATE, DEFINED)
+
+
+def test_a_fact_about_a_message_tells_its_sender_from_its_recipient(obligations):
+    goal = "to_itself of Prepare"
+    contexts = [x.name for x in obligations.list_contexts() if x.name.startswith("request")]
+    assert follows(obligations, FIRST_STATE, goal)
+    assert not follows(obligations, contexts[-1], goal)
+
+
+def test_a_range_does_not_have_its_end(obligations):
+    assert follows(obligations, FIRST_STATE, "round_is_used")
+    assert not follows(obligations, FIRST_STATE, "below_itself")
