@@ -11,38 +11,11 @@ from ballotproof.model_check.runs.proving.local_proofs import RUNS
 from ballotproof.model_check.runs.proving.refutation import Refuter
 from ballotproof.spec.lang.reflection_cache import caching_reflection
 
-from ..replicated_log.subjects import FEW_RUNS, copy
+from ..replicated_log.subjects import FEW_RUNS, SAVED, copy
 from .attempts import begin
 
 BY_RULES = "each handler obeys the rules"
-IMPORTS = """from collections.abc import Sequence
-from ballotproof.proofs.machine.own_raft import LogView
-"""
-VIEW = """
-class View(LogView):
-    node: RaftServer
-
-    def term(self) -> int:
-        return self.node.current_term
-
-    def log(self) -> Sequence[Entry]:
-        return self.node.log
-
-    def leads(self) -> bool:
-        return self.node.state == State.LEADER
-
-    def vote(self) -> Server | None:
-        return self.node.voted_for
-
-    def applies(self) -> int:
-        return self.node.commit_index
-
-    def is_election_quorum(self, servers: frozenset[Server]) -> bool:
-        return 2 * len(servers) > len(Server)
-
-    def is_commit_quorum(self, servers: frozenset[Server]) -> bool:
-        return 2 * len(servers) > len(Server)
-"""
+VIEW = (SAVED / "figure_2_view.txt").read_text()
 MARKED_VOTE = {
     "voted_for: Durable[Server | None] = None": "voted: Durable[bool] = False",
     "self.voted_for = self.me": "self.voted = True",
@@ -63,7 +36,7 @@ def prove(*arguments):
 
 def write_figure_2(folder, edits=(), view=""):
     file = Path(copy("unseen_raft_figure2", folder))
-    text = file.read_text() + (IMPORTS + view) * bool(view)
+    text = file.read_text() + view
     for old, new in dict(edits).items():
         assert old in text
         text = text.replace(old, new)
