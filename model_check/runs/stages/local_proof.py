@@ -97,7 +97,7 @@ def _attempt(subject: ProofSubject) -> Outcome | None:
 
 def attempt_by_guess(subject: ProofSubject, history: History) -> Outcome | None:
     """Prove a Raft of the user's own, with the view that its guessed fields give. Unless the user
-    has written a fact, a failure is brief and says nothing."""
+    has written a fact, a failure is brief and is not reported."""
     from ...induction.replicated_log.raft_view import IMPORTS, write_view  # noqa: PLC0415  # slow to load
 
     with suppress(UnreadableError, *MISREADINGS):
