@@ -232,6 +232,8 @@ class Interpreter:
                 return self._evaluate_call(e, scope)
             case ast.Constant(constant):
                 return constant
+            case ast.Compare() if (formula := self._test_emptiness(e, scope)) is not None:
+                return formula
             case ast.Compare(first, operators, others):
                 operands = [value(x) for x in (first, *others)]
                 return t.conjunction(map(operations.compare, operators, operands, operands[1:]))
@@ -266,6 +268,22 @@ class Interpreter:
                 return operations.set_of_families(families)
             case _:
                 raise UnreadableError(f"`{ast.unparse(e)}`")
+
+    def _test_emptiness(self, e: ast.Compare, scope: Scope) -> Term | None:
+        """Read ``len(xs) == 0``, ``xs != {}`` and the like. Only a set of servers has a size."""
+        match e.left, e.ops, e.comparators:
+            case ast.Call(ast.Name(name), [of]), [ast.Eq() | ast.NotEq() | ast.Gt()], [
+                ast.Constant(0)
+            ] if scope.get(name) is len:
+                kinds: tuple[type, ...] = Members, Table
+            case of, [ast.Eq() | ast.NotEq()], [ast.Dict([])]:
+                kinds = (Table,)
+            case _:
+                return None
+        if not isinstance(collection := self._evaluate(of, scope), kinds):
+            return None
+        has_items = is_true(collection)
+        return t.negate(has_items) if isinstance(e.ops[0], ast.Eq) else has_items
 
     def _evaluate_call(self, e: ast.Call, scope: Scope) -> Symbolic:
         function = self._evaluate(e.func, scope)

@@ -42,6 +42,9 @@ PAIRS = [
     ("(1 if node.log else 0) <= len(node.log)", "(0 if node.log else 1) <= len(node.log)"),
     ("not node.commit_index or node.commit_index > 0", "not node.commit_index"),
     ("not node.votes or any(s in node.votes for s in Id)", "not node.votes"),
+    ("(len(node.match_index) == 0) == (not node.match_index)", "len(node.match_index) == 0"),
+    ("(len(node.votes) > 0) == bool(node.votes)", "(len(node.votes) != 0) == (not node.votes)"),
+    ("node.match_index != {} or node.me not in node.match_index", "node.match_index == {}"),
     ("node.role != Role.LEADER or h.leads(node.me)", "node.role == Role.LEADER or h.total() == 0"),
     ("node.commit_index <= h.total()", "node.commit_index == h.total()"),
 ]
