@@ -44,6 +44,8 @@ gc.set_threshold(50_000, 20, 20)
 
 CRITICAL_FOLDERS = ("tests/soundness/", "tests/model_check/validation/", "tests/impl/host/storage/")
 """Their tests count as marked `critical`."""
+REASON_LENGTH = 2000
+"""The characters at the end of a traceback that are shown at once."""
 MISMARKED = pytest.StashKey[str]()
 
 
@@ -116,9 +118,9 @@ def pytest_collection_finish(session):
 
 
 def pytest_runtest_logreport(report):
-    """A long run names a failure at once, since a time limit may cut off its summary."""
+    """A long run shows a failure at once, since a time limit may cut off its summary."""
     if report.failed and hasattr(report, "node"):  # it comes from a worker
-        sys.stderr.write(f"\nfailed: {report.nodeid}\n")
+        sys.stderr.write(f"\nfailed: {report.nodeid}\n{report.longreprtext[-REASON_LENGTH:]}\n")
 
 
 def pytest_sessionfinish():
