@@ -37,7 +37,14 @@ from .paxos_facts import PaxosView
 class MultiPaxosView(PaxosView):
     """A node has a vote and a proposal for each slot."""
 
-    def accepted(self, i: int) -> Ballot | None:
+    def acknowledges(self, i: int) -> bool:
+        m = self.message
+        return isinstance(m, Accept) and any(
+            isinstance(x, Accepted) and x.ballot == m.ballot and x.slot == m.slot == i
+            for _, _, x in self.sent
+        )
+
+    def stored_vote(self, i: int) -> Ballot | None:
         return ballot_in(self.node.accepted, i)
 
     def proposing(self, i: int) -> Ballot | None:

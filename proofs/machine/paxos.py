@@ -4,9 +4,9 @@
 wins a slot has the chosen value, and so has each higher one (`later_ballots_agree`). This holds for
 any number of servers, ballots and slots.
 
-**Idea** A ballot has *lost* a slot once a quorum of phase 1 has left it without a vote. It then
-never wins, since the quorums intersect. Each ballot below a proposal has lost, or has the same
-value (`lower_ballots_agree`).
+**Idea** A ballot has *lost* a slot once each of its quorums of phase 2 has a server that has left
+it without a vote. Phase 1 of a higher ballot shows that, since the quorums intersect. Each ballot
+below a proposal has lost, or has the same value (`lower_ballots_agree`).
 """
 
 from __future__ import annotations
@@ -28,9 +28,8 @@ class PaxosTheorem(Rules):
 
     @derived
     def has_lost(self, c: Ballot, i: Slot) -> bool:
-        return self.has_quorum(
-            self.can_prepare,
-            lambda s: not (at_most(self.promised(s), c) or self.has_voted(s, c, i)),
+        return not self.has_quorum(
+            self.can_choose, c, lambda s: at_most(self.promised(s), c) or self.has_voted(s, c, i)
         )
 
     def allows(self, c: Ballot, i: Slot, value: Value) -> bool:
@@ -233,9 +232,24 @@ class PaxosTheorem(Rules):
 
     def hint_more_terms(self) -> bool:
         """For node code: try all who have voted, or have reported, as a quorum."""
-        return all(
-            tagged(Servers, {s for s in self.servers() if self.has_voted(s, b, i)})
-            for b in self.ballots()
-            for i in self.slots()
-            if on(self.has_won(b, i))
+        return (
+            all(
+                tagged(Servers, {s for s in self.servers() if self.has_voted(s, b, i)})
+                for b in self.ballots()
+                for i in self.slots()
+                if on(self.has_won(b, i))
+            )
+            and all(
+                tagged(Servers, {s for s in self.servers() if self.reports(s, b, i, None)})
+                for b in self.ballots()
+                for i in self.slots()
+                if on(self.is_free(b, i))
+            )
+            and all(
+                tagged(Servers, {s for s in self.servers() if self.reports(s, b, i, c)})
+                for b in self.ballots()
+                for c in self.ballots()
+                for i in self.slots()
+                if on(self.is_bound(b, i, c))
+            )
         )

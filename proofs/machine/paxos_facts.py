@@ -10,7 +10,8 @@ that a variant breaks. A variant's fact of the same name replaces it.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from typing import Any
 
 from ...spec.machine import paxos as machine
 from ...spec.machine.description import MachineDescription
@@ -29,6 +30,16 @@ class PaxosView(View):
         return self.node.promised
 
     def accepted(self, i: int) -> machine.Ballot | None:
+        """A reply is a vote, even if the acceptor goes on storing a higher one."""
+        return self.message.ballot if self.acknowledges(i) else self.stored_vote(i)
+
+    def acknowledges(self, i: int) -> bool:
+        return isinstance(self.message, Accept) and any(
+            isinstance(x, Accepted) and x.ballot == self.message.ballot and i == 1
+            for _, _, x in self.sent
+        )
+
+    def stored_vote(self, i: int) -> machine.Ballot | None:
         return ballot_of(self.node.accepted) if i == 1 else None
 
     def proposing(self, i: int) -> machine.Ballot | None:
@@ -43,7 +54,7 @@ class PaxosView(View):
     def own_vote(self, i: int) -> machine.Ballot | None:
         """A proposer that is a quorum by itself may propose, vote and finish in one step. Only its
         vote then shows the proposal."""
-        b = self.accepted(i)
+        b = self.stored_vote(i)
         return b if b is not None and b.proposer == self.node.me else None
 
     def round(self) -> int:
@@ -52,11 +63,14 @@ class PaxosView(View):
     def applies(self) -> int:
         return getattr(self.node, "applied", 0)
 
-    def can_prepare(self, q: machine.Servers) -> bool:
-        return self.node.is_phase_1_quorum(q)
+    def can_prepare(self, b: machine.Ballot, q: machine.Servers) -> bool:
+        return self.proposer_of(b).is_phase_1_quorum(q)
 
-    def can_choose(self, q: machine.Servers) -> bool:
-        return self.node.is_phase_2_quorum(q)
+    def can_choose(self, b: machine.Ballot, q: machine.Servers) -> bool:
+        return self.proposer_of(b).is_phase_2_quorum(q)
+
+    def proposer_of(self, b: machine.Ballot) -> Any:
+        return replace(self.node, me=b.proposer, round=b.round)
 
     def is_usable(self, b: machine.Ballot) -> bool:
         return b.round >= 1

@@ -79,9 +79,9 @@ def members_of(machine: type[State], kind: Kind) -> dict[str, Callable[..., Any]
 class View:
     """A refinement mapping: it has a method for each observed function and each parameter.
 
-    ``node`` and ``cluster`` are after a step, and ``history`` is before it. ``request`` and
-    ``sender`` are None unless the step takes a request or a message. A parameter is read from a
-    node in its initial state.
+    ``node`` and ``cluster`` are after a step, and ``history`` is before it. ``request`` is None
+    unless the step takes one, and so are ``sender`` and ``message``. ``sent`` has what a handler
+    sends before any loop without a formula. A parameter is read from a node in its initial state.
     """
 
     history: Any
@@ -89,6 +89,8 @@ class View:
     cluster: Any = None
     request: Any = None
     sender: Any = None
+    message: Any = None
+    sent: Any = ()
 
 
 class State:

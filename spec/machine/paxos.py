@@ -6,7 +6,8 @@ on one server. :mod:`ballotproof.proofs.machine.paxos` proves that a slot has on
 all runs which obey the `Rules`, and ``prove`` shows that each handler of a variant obeys them.
 
 **Source** L. Lamport, "Paxos Made Simple" (2001), and his TLA+ module Voting. The two kinds of
-quorum follow H. Howard, D. Malkhi and A. Spiegelman, "Flexible Paxos" (2016).
+quorum follow H. Howard, D. Malkhi and A. Spiegelman, "Flexible Paxos" (2016). They may differ from
+ballot to ballot, as in H. Howard, "Distributed Consensus Revised" (2019).
 
 **Modelled** A server has a promise, and for each slot perhaps a vote and a proposal. A ballot has a
 `round` and a `proposer`. Single-decree Paxos uses only slot 1.
@@ -61,7 +62,7 @@ class Cluster(State):
 
     @observed
     def accepted(self, s: Server, i: Slot) -> Ballot | None:
-        """The ballot of the vote that it stores for a slot."""
+        """The ballot of the vote that it has just cast for a slot, or else stores."""
 
     @observed
     def proposing(self, s: Server, i: Slot) -> Ballot | None:
@@ -80,20 +81,22 @@ class Cluster(State):
         """The number of slots that it has applied."""
 
     @parameter
-    def can_prepare(self, q: Servers) -> bool:
-        """Whether the promises of these servers end phase 1."""
+    def can_prepare(self, b: Ballot, q: Servers) -> bool:
+        """Whether the promises of these servers end phase 1 of a ballot."""
 
     @parameter
-    def can_choose(self, q: Servers) -> bool:
-        """Whether the votes of these servers choose a value."""
+    def can_choose(self, b: Ballot, q: Servers) -> bool:
+        """Whether their votes in a ballot choose its value."""
 
     @parameter
     def is_usable(self, b: Ballot) -> bool:
         """Any condition that each ballot with a proposal meets."""
 
-    def has_quorum(self, can: Callable[[Servers], bool], holds: Callable[[Server], bool]) -> bool:
+    def has_quorum(
+        self, can: Callable[[Ballot, Servers], bool], b: Ballot, holds: Callable[[Server], bool]
+    ) -> bool:
         """Whether something holds of all servers of a set that can prepare, or can choose."""
-        return any(can(q) and all(holds(s) for s in q) for q in self.sets())
+        return any(can(b, q) and all(holds(s) for s in q) for q in self.sets())
 
     # A formula ranges over all values. Plain Python takes those that can matter in its run.
     @domain
@@ -142,12 +145,12 @@ class History(Cluster):
     @derived
     def is_free(self, b: Ballot, i: Slot) -> bool:
         """Whether a quorum has joined the ballot without a vote for the slot."""
-        return self.has_quorum(self.can_prepare, lambda s: self.reports(s, b, i, None))
+        return self.has_quorum(self.can_prepare, b, lambda s: self.reports(s, b, i, None))
 
     @derived
     def is_bound(self, b: Ballot, i: Slot, c: Ballot) -> bool:
         """Whether a quorum has joined the ballot without a vote above c for the slot."""
-        return self.has_quorum(self.can_prepare, lambda s: self.reports(s, b, i, c))
+        return self.has_quorum(self.can_prepare, b, lambda s: self.reports(s, b, i, c))
 
     @variable
     def has_stood(self, b: Ballot) -> bool:
@@ -175,7 +178,7 @@ class History(Cluster):
     @derived
     def has_won(self, b: Ballot, i: Slot) -> bool:
         """Whether a quorum has voted for the proposal of a ballot."""
-        is_quorum = self.has_quorum(self.can_choose, lambda s: self.has_voted(s, b, i))
+        is_quorum = self.has_quorum(self.can_choose, b, lambda s: self.has_voted(s, b, i))
         return self.is_proposed(b, i) and is_quorum
 
     @variable
@@ -259,13 +262,15 @@ class Rules(History):
         )
 
     def are_quorums_sound(self) -> bool:
-        """Each quorum of phase 1 must intersect each quorum of phase 2."""
+        """Each quorum of phase 1 must intersect each quorum of phase 2 of a lower ballot."""
         return all(
-            implies(
-                self.can_prepare(q) and self.can_choose(p),
-                any(s in q and s in p for s in self.servers()),
-            )
+            any(s in q and s in p for s in self.servers())
+            for b in self.ballots()
             for q in self.sets()
+            if self.is_usable(b) and self.can_prepare(b, q)
+            for c in self.ballots()
+            if self.is_usable(c) and c < b
             for p in self.sets()
-            if on(self.can_prepare(q), self.can_choose(p))
+            if on(self.can_prepare(b, q), self.can_choose(c, p))
+            if self.can_choose(c, p)
         )

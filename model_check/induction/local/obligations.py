@@ -48,6 +48,8 @@ DEFINED, QUORUMS, UNSTARTED, MIRROR = "no error", "sound quorums", "not started"
 """Each has a space, so that no fact or property has its name."""
 FIRST_STATE, ANY_STATE = "the first state", "any state"
 OTHERS_STEP, LATER_STEP = "another server's step", "a later step"
+INPUTS = ("request", "request"), ("receive", "sender"), ("receive", "message")
+"""The action and the parameter of each input that a view sees, in the order of its fields."""
 
 
 class Group(Enum):
@@ -327,20 +329,22 @@ class Obligations:
             context = Context(
                 name + ending, partial(_add, before, step.guard), premises, goals, case=step
             )
-            yield context if node is None else self._add_machine_step(context, action, step, node)
+            if node is not None:
+                context = self._add_machine_step(context, action, start, step, node)
+            yield context
 
     def _add_machine_step(
-        self, context: Context, action: n.Action, case: SymbolicActionResult, s: Term
+        self, context: Context, action: n.Action, start: Start, case: SymbolicActionResult, s: Term
     ) -> Context:
         """Let the machine observe the node after a case, which must then obey the rules."""
         machine, theorem, subject = self._machine, self._theorem, self.subject
-        request = case.parameters.get("request") if action.name == "request" else None
-        if request is not None:
-            request = self._wrap(
-                request, next(x.sort for x in action.parameters if x.name == "request")
-            )
-        sender = case.parameters.get("sender") if action.name == "receive" else None
-        seen = subject.node_in(case.fields, s), subject.cluster_in(case.fields), request, sender
+        seen = [subject.node_in(case.fields, s), subject.cluster_in(case.fields)]
+        sorts = {(action.name, x.name): x.sort for x in action.parameters}
+        seen += (
+            self._wrap(case.parameters[x[1]], sorts[x]) if x in sorts else None for x in INPUTS
+        )
+        sent, *_ = _list_new(case.fields, self._state)
+        seen.append(self._wrap(sent, self._sorts["sent"]) if start.fields is self._state else ())
 
         def assumed() -> Iterator[Term]:
             yield from (*context.assumed(), *machine.observe(subject.view, *seen))

@@ -17,7 +17,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.mutable_values import thaw_fields
 from ....spec.machine.language import Kind, State, View, members_of
 from .facts import Fact, Subject
-from .obligations import MIRROR, QUORUMS
+from .obligations import INPUTS, MIRROR, QUORUMS
 from .subject import MAILBOXES
 
 STEPS = 120
@@ -163,9 +163,9 @@ class Sampler:
         """Let the machine take the step too, if it is one of a node."""
         if (node := step.arguments.get("node")) not in [*self._ids]:
             return step
-        request = step.arguments.get("request") if step.action == "request" else None
-        sender = step.arguments.get("sender") if step.action == "receive" else None
-        view = self._view(step.state, step.after.nodes[node], step.after, request, sender)
+        inputs = {x: step.arguments.get(x) for action, x in INPUTS if action == step.action}
+        sent = _list_new(step, "sent")
+        view = self._view(step.state, step.after.nodes[node], step.after, sent=sent, **inputs)
         return step._replace(state=self._machine(step.state.run, view, node))
 
     def take(self, snapshot: Snapshot, name: str, arguments: tuple[Any, ...]) -> Snapshot | None:

@@ -4,7 +4,9 @@ import re
 
 import pytest
 
+from ballotproof.model_check.induction.local.attempts import Attempts
 from ballotproof.model_check.runs.proving.local_report import describe_failure
+from ballotproof.model_check.runs.stages import local_proof
 
 from ....affected import ROOT
 from ....docs.command import run_here
@@ -96,6 +98,77 @@ def test_an_idiom_is_proved_and_its_unsafe_twin_is_not(name, tmp_path):
     assert not is_proved
     del proof.sampler.find_violations
     assert proof.sampler.find_violations([], 200).keys() == {proof.result.failure.goal}
+
+
+BY_BALLOT = """
+class Mine(Paxos):
+    def is_phase_1_quorum(self, nodes: frozenset[Id]) -> bool:
+        return len(nodes) > 0 if self.round <= 1 else super().is_phase_1_quorum(nodes)
+
+    def is_phase_2_quorum(self, nodes: frozenset[Id]) -> bool:
+        return all(n in nodes for n in Id) if self.round == 1 else super().is_phase_2_quorum(nodes)
+"""
+BY_PROPOSER = """
+class Mine(Paxos):
+    def is_phase_1_quorum(self, nodes: frozenset[Id]) -> bool:
+        return all(n in nodes for n in Id)
+
+    def is_phase_2_quorum(self, nodes: frozenset[Id]) -> bool:
+        return self.me in nodes
+"""
+UNSTORED_VOTE = """
+class Mine(Paxos):
+    def on_accept(self, sender: Id, m: Accept) -> None:
+        if self.promised is None or m.ballot >= self.promised:
+            if self.accepted is None or m.ballot > self.accepted.ballot:
+                self.accepted = m
+            self.send(sender, Accepted(m.ballot))
+"""
+CHANGES = {
+    "ballot": (BY_BALLOT, "self.round <= 1", "self.round <= 2", "sound quorums"),
+    "proposer": (BY_PROPOSER, "all(n in nodes for n in Id)", "self.me in nodes", "sound quorums"),
+    "vote": (
+        UNSTORED_VOTE,
+        "m.ballot >= self.promised",
+        "m.ballot.round > 0",
+        "votes_keep_promises",
+    ),
+}
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("name", CHANGES)
+def test_quorums_may_depend_on_the_ballot_and_a_reply_is_a_vote(name, tmp_path):
+    text, old, new, rule = CHANGES[name]
+    safe, twin = (tmp_path / f"{x}_{name}.py" for x in ("safe", "twin"))
+    for file, source in ((safe, text), (twin, text.replace(old, new))):
+        file.write_text(f"from ballotproof.spec.nodes.paxos import *\n{source}", "utf-8")
+    is_proved, proof = attempt(safe)
+    assert is_proved, describe_failure(proof).failure
+    is_proved, proof = attempt(twin, samples=False)
+    assert (is_proved, proof.result.failure.goal) == (False, rule)
+    del proof.sampler.find_violations
+    assert proof.sampler.find_violations([], 200).keys() == {rule}
+
+
+@pytest.mark.parametrize(("error", "code"), [(TimeoutError, 14), (KeyboardInterrupt, 130)])
+@pytest.mark.parametrize("has_stalled", [True, False])
+def test_a_stopped_proof_names_its_stalled_goal(has_stalled, error, code, tmp_path, monkeypatch):
+    prove = Attempts.prove
+
+    def prove_or_stop(self, name, *others, **options):
+        if (self._context.name, name) == ("receive Promise", "proposals_are_safe"):
+            raise error
+        return prove(self, name, *others, **options)
+
+    monkeypatch.setattr(Attempts, "prove", prove_or_stop)
+    monkeypatch.setattr(local_proof, "STALL_S", 0 if has_stalled else 1e9)
+    monkeypatch.setattr(local_proof, "STALL_SHARE", 0)
+    write_example(tmp_path)
+    status, said = run_here(["prove", "announce.py", "--jobs=1", "--no-cache"], tmp_path)
+    stuck = "stuck: the handler of Promise may break the rule proposals_are_safe"
+    assert (status, stuck in said, "write the fact" in said) == (code, has_stalled, has_stalled)
+    assert ("larger --time" in said or "let it finish" in said) is not has_stalled
 
 
 def write_example(folder, old="", new=""):
