@@ -81,7 +81,8 @@ class LocalProver:
     ``refuted``. The ``required`` facts are properties, and must not be lost.
     Those that may be ``implied`` become facts only if they are not. The invariants ``of_clauses``
     are about the monitors of the contract. ``earlier`` has the cores of another attempt on the same
-    code, in which each name had the same meaning."""
+    code, in which each name had the same meaning. ``watch`` gets a context and a goal whenever the
+    proof has advanced to them. The goal is empty while a worker has the context."""
 
     def __init__(
         self,
@@ -94,8 +95,9 @@ class LocalProver:
         of_clauses: Collection[str] = (),
         seed: int = 0,
         earlier: Mapping[tuple[str, str], Core] = {},
+        watch: Callable[[Context, str], None] = lambda *_: None,
     ) -> None:
-        self._earlier, self._refuted = earlier, refuted
+        self._earlier, self._refuted, self._watch = earlier, refuted, watch
         self._obligations, self._settings, self._answers = obligations, settings, answers
         self._guesses, self._of_clauses, self._seed = guesses, of_clauses, seed
         self.contexts = [*obligations.list_contexts()]
@@ -135,9 +137,10 @@ class LocalProver:
             alive = frozenset(result.alive)
             tasks = [partial(self._check, x, goals, alive) for x, goals in wanted]
             with closing(run_in_parallel(tasks, self._settings.jobs)) as answers:
-                for (context, _), found in zip(wanted, answers, strict=True):
+                for context, goals in wanted:
                     report(f"{context.name}, after {len(result.cores):,} proof obligations")
-                    for goal, core in found.items():
+                    self._watch(context, goals[0] if goals[0] in doubted else "")
+                    for goal, core in next(answers).items():
                         if core is not None:
                             result.cores[context.name, goal] = core
                         elif context.name == ANY_STATE and goal in implied:
@@ -205,6 +208,8 @@ class LocalProver:
                 if name in goals:
                     core = self._earlier.get((context.name, name))
                     if core is None or not all(x in alive for x in facts_in(core)):
+                        if None not in found.values():
+                            self._watch(context, name)
                         core = self._prove_goal(attempts, name, formula(), alive)
                     found[name] = None if core is None else (*(found.get(name) or ()), *core)
                     if core is None and name in context.rules:

@@ -93,6 +93,8 @@ class LocalProof:
         self.result = LocalResult(set())
         self.lost_again: dict[str, Failure] = {}
         """What the attempt with exceptions has lost, if that has failed too."""
+        self.watch: Callable[[Context, str], None] = lambda *_: None
+        """That of :class:`.LocalProver`."""
         self._repeated = Counter[tuple[str, str]]()
         self._required = (*self.conditions.goals, *INVARIANTS.values(), MIRROR)
 
@@ -172,7 +174,7 @@ class LocalProof:
         # A core may stand for a rule and a property, and a failure may have come between the two.
         cut = self.result.failure and self.result.failure.context.name
         earlier = {key: core for key, core in self.result.cores.items() if key[0] != cut}
-        self.prover = self._start_prover(earlier=earlier)
+        self.prover = self._start_prover(earlier=earlier, watch=self.watch)
         names = [*(x.name for x in obligations.facts), *obligations.built_in, *lemmas]
         lost = {k: x for k, x in self.result.lost.items() if k in self.violations}
         self.result = self.prover.prove(

@@ -92,6 +92,11 @@ def describe_failure(proof: LocalProof) -> LocalReport:
     return LocalReport(failure=tuple(lines), heading=heading, trail=trail)
 
 
+def describe_stall(proof: LocalProof, context: Context, goal: str) -> str:
+    """Name the step at which a stopped proof has stalled, and its goal if that is known."""
+    return f"stuck: {_state_claim(proof, context.name, goal or 'a rule or a fact')}"
+
+
 def _list_lost_exceptions(proof: LocalProof, root: Failure) -> Iterator[str]:
     """The first step to break a fact may be harmless. One that breaks its exception is not."""
     for name, x in proof.lost_again.items():
@@ -128,8 +133,8 @@ def _state_claim(proof: LocalProof, context: str, goal: str) -> str:
     claims = {
         DEFINED: f"{'a property' if context == ANY_STATE else step} may raise an error",
         QUORUMS: f"the quorums may miss each other. {_summarise(machine.are_quorums_sound)} Their "
-        "methods may read only the configuration and constants; for a condition on constants, add "
-        "an `@assumption`",
+        "methods may read only the configuration or the ballot, and constants; for a condition on "
+        "constants, add an `@assumption`",
         MIRROR: f"after {step}, the node may differ from what {proof.subject.view.__name__} says",
         "linearizable": "the facts about calls do not imply linearizable",
     }

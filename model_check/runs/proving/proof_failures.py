@@ -39,7 +39,7 @@ from .infer import UnresolvedCti
 from .inference_result import LogReport
 from .lemma_table import advise_on_lemmas, find_line_to_paste, format_lemma_table, tabulate_lemmas
 from .proofs import ProofAnswer
-from .stuck_report import find_stuck
+from .stuck_report import IF_STEP_FAILS, find_stuck
 
 __all__ = [
     "format_local_failure",
@@ -129,6 +129,14 @@ def format_local_failure(answer: ProofAnswer, *, details: bool = False) -> Itera
         for line in local.failure[: local.heading if is_brief else None]:
             text = line.lstrip()
             yield from _fit([text], None, "  " + " " * (len(line) - len(text)))
+
+
+def _is_stopped_at_a_rule(answer: ProofAnswer) -> bool:
+    """Whether a proof was stopped after the rules of its machine had failed or stalled."""
+    local = answer.inference and answer.inference.local
+    is_stopped = answer.timed_out or answer.code is ExitCode.INTERRUPTED
+    is_open = answer.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED)
+    return bool(is_stopped and is_open and local and local.failure and not local.is_quiet)
 
 
 def _has_lemma_table(answer: ProofAnswer) -> bool:
@@ -335,6 +343,8 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     elif p.is_stalled and answer.inference is None and (stuck := find_stuck(p.unproved)):
         yield "  next: apply the remedy, and try this obligation alone"
         yield f"    {prove} --obligation {quote_word(stuck.name)}"  # never wrapped
+    elif _is_stopped_at_a_rule(answer):
+        yield f"  next: {IF_STEP_FAILS}"
     elif answer.code is ExitCode.INTERRUPTED and (
         answer.inference is None or (answer.inference.log and not answer.inference.is_exhausted)
     ):

@@ -16,13 +16,21 @@ from .lemma_table import LemmaRow, advise_on_lemmas
 from .prove import ProofResult
 from .tally import STALL_S, Tally
 
-__all__ = ["count_standings", "describe_stuck", "find_stuck", "name_stuck", "tell_standing"]
+__all__ = [
+    "IF_STEP_FAILS",
+    "count_standings",
+    "describe_stuck",
+    "find_stuck",
+    "name_stuck",
+    "tell_standing",
+]
 
 IF_REFUTED = "add the lemma that excludes the counterexample, or correct the protocol"
 IF_SLOW = (
     "look for a missing lemma, cite those that your argument uses, or state the hard part as a "
     "lemma of its own"
 )
+IF_STEP_FAILS = "write the fact that this step needs, or correct the step or a fact about it"
 
 
 def count_standings(counts: Counter[Standing]) -> str:

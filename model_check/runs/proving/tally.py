@@ -13,7 +13,7 @@ from ...induction.obligations.proof_obligations import ProofObligation, Verifica
 from ...induction.solving.queries import is_trivially_preserved
 from ...induction.solving.results import NOT_TRIED, ObligationResult, ProofStatus, Standing
 
-__all__ = ["STALL_S", "Tally"]
+__all__ = ["STALL_S", "STALL_SHARE", "Tally"]
 
 STALL_S, STALL_SHARE = 3.0, 0.25
 """A proof has stalled if it has proved nothing for this long, and for this share of its time."""

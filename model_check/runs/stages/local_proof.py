@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import math
+import time
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
@@ -13,15 +16,19 @@ from ....spec.lang.nodes.life_cycle import is_users
 from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
+from ...induction.local.obligations import Context
 from ...induction.local.values import UnreadableError
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...support.supervision import tell_supervisor
 from ..plans.stage import NotApplicable, Open, Outcome, Turn
 from ..proving.inference_result import MISREADINGS, LocalReport
 from ..proving.local_proofs import LocalProof
-from ..proving.local_report import describe_failure, describe_proof
+from ..proving.local_report import describe_failure, describe_proof, describe_stall
 from ..proving.proof_settings import select_goals
 from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import Refuter
+from ..proving.stuck_report import IF_STEP_FAILS
+from ..proving.tally import STALL_S, STALL_SHARE
 from .majorities import assume_majorities
 
 if TYPE_CHECKING:
@@ -82,14 +89,14 @@ def _attempt(subject: ProofSubject) -> Outcome | None:
     proof = _begin(subject, start, subject.given.conditions)
     find_bug = cache(lambda: subject.refuter.continue_swarm_search(Refuter.FIRST_TURNS))
     is_brief = not subject.settings.thorough  # it gives up where another looks for a bug
-    is_proved = proof.prove(subject.status.report, lambda: is_brief or find_bug() is not None)
+    is_proved = _prove(subject, proof, lambda: is_brief or find_bug() is not None)
     if not is_proved and find_bug.cache_info().currsize and (violation := find_bug()):
         subject.local = describe_failure(proof)
         return subject.refute(violation)
     may_count = proof.result.failure and proof.subject.has_abstract_quorums
     if may_count and (narrower := assume_majorities(subject)):
         start, proof = narrower, _begin(subject, narrower, generate_obligations(narrower.proof))
-        is_proved = proof.prove(subject.status.report, lambda: is_brief)
+        is_proved = _prove(subject, proof, lambda: is_brief)
     if not is_proved:
         return None if is_brief else _follow_failure(subject, proof)
     return _conclude(subject, start, proof)
@@ -106,11 +113,36 @@ def attempt_by_guess(subject: ProofSubject, history: History) -> Outcome | None:
         start = replace(subject.start, machine=view.machine, functions=IMPORTS)
         proof = _begin(subject, start, subject.given.conditions)
         is_brief = not any(is_users(x.function) for x in proof.written)
-        if not proof.prove(subject.status.report, lambda: is_brief):
+        if not _prove(subject, proof, lambda: is_brief):
             return None if is_brief else _follow_failure(subject, proof)
         if proof.has_all_clauses:  # otherwise lemmas may prove more
             return _conclude(subject, start, proof, view.text)
     return None
+
+
+def _prove(subject: ProofSubject, proof: LocalProof, has_bug: Callable[[], bool]) -> bool:
+    """Run a proof. If it is stopped or killed after it has stalled, the report says where."""
+    start_s, stalls_at_s, said = time.monotonic(), math.inf, ""
+
+    def watch(context: Context, goal: str) -> None:
+        nonlocal stalls_at_s, said
+        if goal in proof.facts and proof.facts[goal].is_guess:  # most are false
+            stalls_at_s = math.inf
+            tell_supervisor(stuck=(None, ""))
+        else:
+            now_s, said = time.monotonic(), describe_stall(proof, context, goal)
+            stalls_at_s = now_s + max(STALL_S, STALL_SHARE * (now_s - start_s))
+            tell_supervisor(stuck=(stalls_at_s, f"  {said}\n  next: {IF_STEP_FAILS}"))
+
+    proof.watch = watch
+    try:
+        is_proved = proof.prove(subject.status.report, has_bug)
+    except (TimeoutError, KeyboardInterrupt):
+        if time.monotonic() >= stalls_at_s:
+            subject.local = LocalReport(failure=(said,))
+        raise
+    tell_supervisor(stuck=(None, ""))
+    return is_proved
 
 
 def _conclude(
