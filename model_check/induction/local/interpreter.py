@@ -270,20 +270,21 @@ class Interpreter:
                 raise UnreadableError(f"`{ast.unparse(e)}`")
 
     def _test_emptiness(self, e: ast.Compare, scope: Scope) -> Term | None:
-        """Read ``len(xs) == 0``, ``xs != {}`` and the like. Only a set of servers has a size."""
-        match e.left, e.ops, e.comparators:
-            case ast.Call(ast.Name(name), [of]), [ast.Eq() | ast.NotEq() | ast.Gt()], [
-                ast.Constant(0)
-            ] if scope.get(name) is len:
-                kinds: tuple[type, ...] = Members, Table
-            case of, [ast.Eq() | ast.NotEq()], [ast.Dict([])]:
-                kinds = (Table,)
-            case _:
-                return None
-        if not isinstance(collection := self._evaluate(of, scope), kinds):
-            return None
-        has_items = is_true(collection)
-        return t.negate(has_items) if isinstance(e.ops[0], ast.Eq) else has_items
+        """Read ``len(xs) < 1``, ``xs != {}`` and the like. Only a set of servers has a size."""
+        for order in (1, -1):
+            match [e.left, *e.comparators][::order], e.ops:
+                case [ast.Call(ast.Name(f), [of]), ast.Constant(0 | 1 as n)], [op] if (
+                    scope.get(f) is len
+                ):
+                    kinds: tuple[type, ...] = Members, Table
+                case [of, ast.Dict([])], [ast.Eq() | ast.NotEq() as op]:
+                    kinds, n = (Table,), 0
+                case _:
+                    continue
+            none, one, more = (self.operations.compare(op, *(k, n)[::order]) for k in range(3))
+            if one is more and isinstance(xs := self._evaluate(of, scope), kinds):
+                return t.ite(is_true(xs), one, none)
+        return None
 
     def _evaluate_call(self, e: ast.Call, scope: Scope) -> Symbolic:
         function = self._evaluate(e.func, scope)

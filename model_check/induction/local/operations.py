@@ -214,6 +214,8 @@ class Operations:
         if isinstance(of, Items | tuple):
             return as_items(of).length
         sets, name, elements = self._vocabulary.sets, self._vocabulary.name, self._as_set(of)
+        if any(getattr(x.value, "sort", None) != sets.of for x in elements.families()):
+            raise UnreadableError("the size of this collection; compare it only with 0")
         if elements.operands and elements.operands[0] != "BitOr":
             operator, a, b = elements.operands
             return t.apply_function(

@@ -81,7 +81,7 @@ def describe_failure(proof: LocalProof) -> LocalReport:
     if unseen := [x for x in chain if x not in proof.violations]:
         wanted = [proof.facts[x] for x in unseen if x in proof.facts]
         proof.violations = proof.sampler.find_violations(wanted, MORE_RUNS) | proof.violations
-    shown = proof.violations.get(root.goal)
+    shown = None if root.goal == QUORUMS else proof.violations.get(root.goal)  # no step's fault
     lines += _list_known(proof, root) if shown is None else _show_step(shown)
     lines += islice(_list_lost_exceptions(proof, root), 1)
     lines += (

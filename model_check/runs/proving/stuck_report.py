@@ -30,7 +30,7 @@ IF_SLOW = (
     "look for a missing lemma, cite those that your argument uses, or state the hard part as a "
     "lemma of its own"
 )
-IF_STEP_FAILS = "write the fact that this step needs, or correct the step or a fact about it"
+IF_STEP_FAILS = "correct what the report names, or write the fact that a step needs"
 
 
 def count_standings(counts: Counter[Standing]) -> str:

@@ -148,7 +148,10 @@ def test_quorums_may_depend_on_the_ballot_and_a_reply_is_a_vote(name, tmp_path):
     is_proved, proof = attempt(twin, samples=False)
     assert (is_proved, proof.result.failure.goal) == (False, rule)
     del proof.sampler.find_violations
-    assert proof.sampler.find_violations([], 200).keys() == {rule}
+    proof.violations = proof.sampler.find_violations([], 200)
+    assert proof.violations.keys() == {rule}
+    said = "\n".join(describe_failure(proof).failure)
+    assert ("of a sampled run" in said) is (rule != "sound quorums"), said
 
 
 @pytest.mark.parametrize(("error", "code"), [(TimeoutError, 14), (KeyboardInterrupt, 130)])
@@ -168,7 +171,7 @@ def test_a_stopped_proof_names_its_stalled_goal(has_stalled, error, code, tmp_pa
     status, said = run_here(["prove", "announce.py", "--jobs=1", "--no-cache"], tmp_path)
     stuck = "stuck: the handler of Promise may break the rule proposals_are_safe"
     assert (status, stuck in said, "write the fact" in said) == (code, has_stalled, has_stalled)
-    assert ("larger --time" in said or "let it finish" in said) is not has_stalled
+    assert ("larger --time" in said) is (error is TimeoutError and not has_stalled)
 
 
 def write_example(folder, old="", new=""):
