@@ -104,6 +104,9 @@ class PaxosTheorem(Rules):
             if self.is_proposed(b, i) and self.is_usable(c) and c < b
         )
 
+    def hint_proposals_agree(self) -> bool:
+        return all(tagged(Server, b.proposer) for b in self.ballots() if on(self.is_usable(b)))
+
     @inductive("outcomes_stay proposals_agree")
     def winners_agree(self) -> bool:
         return all(

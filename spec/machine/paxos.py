@@ -37,6 +37,7 @@ from .language import (
     recorded,
     rule,
     some,
+    tagged,
     variable,
 )
 
@@ -272,5 +273,5 @@ class Rules(History):
             if self.is_usable(c) and c < b
             for p in self.sets()
             if on(self.can_prepare(b, q), self.can_choose(c, p))
-            if self.can_choose(c, p)
+            if self.can_choose(c, p) and tagged(Server, b.proposer) and tagged(Server, c.proposer)
         )
