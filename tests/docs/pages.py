@@ -30,6 +30,8 @@ MEMORY = re.compile(
 LINE = re.compile(r"\.py:\d+(:\d+)?")
 TAKEOVER = re.compile(r"(?<=engine interpret), then native\b")
 NEW_STATES = re.compile(r"(?m)(?<=enabled in  new states\n)(?:.* [\d,]+$\n?)+")
+PROGRESS = re.compile(r"(?m)^(?:\[ *\d+%\]|\S+/inferred:) .*\n")
+"""A command prints such a line every thirty seconds."""
 VERSIONS = re.compile(r"\bballotproof \d[\w.]*|\bPython 3\.\d+\.\d+")
 
 
@@ -103,8 +105,8 @@ def sessions(page: Path) -> Iterator[Session]:
 
 def normal(text: str) -> str:
     """The output without what differs from run to run, or with the lines of a specification: times,
-    rates, memory, versions, line numbers, trailing space, and whether the search took so long that
-    machine code took over. The column `new states` is left out too: it depends on the threads.
+    rates, memory, versions, line numbers, trailing space, progress, and whether machine code took
+    over. The column `new states` is left out too: it depends on the threads.
 
     >>> normal("9 states, 2 min 3 s (1,108 states/s)") == normal("9 states, 0.4 s (8 states/s)")
     True
@@ -112,12 +114,14 @@ def normal(text: str) -> str:
     ('9 states, TIME', '8 states, depth 3, TIME')
     >>> normal("  1,771 MiB of memory in all, 48.3 bytes for each state, and 5 MiB on disk")
     '  MEMORY'
+    >>> normal("[42%] mine.py: progress\\nNo bug found")
+    'No bug found'
     """
     text = LINE.sub(".py:LINE", VERSIONS.sub("VERSION", TIME.sub("TIME", text)))
     text = re.sub(r"(?m)^( +line )\d+:", r"\1LINE:", text)
     text = MEMORY.sub("MEMORY", text)
     text = NEW_STATES.sub(lambda rows: re.sub(r"(?m) +[\d,]+$", "", rows[0]), text)
-    text = TAKEOVER.sub("", text)
+    text = PROGRESS.sub("", TAKEOVER.sub("", text))
     lines = (re.sub(r" {2,}(?=TIME|time$)", " ", line.rstrip()) for line in text.splitlines())
     return "\n".join(lines).strip("\n")
 

@@ -89,7 +89,7 @@ def test_a_follower_may_commit_by_the_term_of_its_last_entry():
 
 def test_the_fact_of_the_manual_about_a_cluster_is_proved(tmp_path):
     page = (ROOT / "docs" / "reference" / "raft_rules.md").read_text("utf-8")
-    (fact,) = re.findall(r"(?s)```python\n(.*?)```", page)
+    (fact,) = (x for x in re.findall(r"(?s)```python\n(.*?)```", page) if "@fact" in x)
     is_proved, proof = attempt(write(tmp_path, f"class Mine(Raft): ...\n{fact}"))
     assert is_proved
     assert "answers_are_not_ahead" in proof.result.alive
