@@ -30,7 +30,7 @@ from ...spec.nodes.multi_paxos import (
 )
 from . import multi_paxos_guesses, paxos_guesses
 from .paxos import PaxosTheorem
-from .paxos_facts import PaxosView
+from .paxos_facts import QUORUMS, PaxosView
 
 
 @dataclass(frozen=True)
@@ -283,4 +283,5 @@ MACHINE = MachineDescription(
     (paxos_guesses, multi_paxos_guesses),
     types=TYPES,
     phases=(is_candidate, is_leader),
+    quorums=QUORUMS,
 )

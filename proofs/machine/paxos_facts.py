@@ -194,6 +194,7 @@ def outputs_are_chosen(h: History, cluster: PaxosCluster) -> bool:
     return all(h.is_chosen(1, x) for _, x in cluster.outputs if isinstance(x, Value))
 
 
+QUORUMS = "is_phase_1_quorum", "is_phase_2_quorum"
 TYPES = {
     machine.Server: Id,
     machine.Servers: frozenset[Id],
@@ -208,4 +209,5 @@ MACHINE = MachineDescription(
     types=TYPES,
     only_values={machine.Slot: 1},
     phases=(is_preparing, is_proposing),
+    quorums=QUORUMS,
 )

@@ -333,4 +333,7 @@ class RaftTheorem(PlainRaftTheorem, Calls):
     """Node code gets these in an attempt of their own, since they have many instances."""
 
 
-MACHINE = MachineDescription(RaftTheorem, Id, RaftView, (raft_guesses,), Entry, CallsInLog)
+QUORUMS = "is_election_quorum", "is_commit_quorum"
+MACHINE = MachineDescription(
+    RaftTheorem, Id, RaftView, (raft_guesses,), Entry, CallsInLog, quorums=QUORUMS
+)

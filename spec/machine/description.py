@@ -22,4 +22,5 @@ class MachineDescription(NamedTuple):
     types: Mapping[Any, Any] = {}  # the family's type for each that the machine leaves open
     only_values: Mapping[Any, object] = {}  # for a type of which the family uses one value
     phases: Sequence[Callable[[Any], bool]] = ()  # a guess about a node may hold in only one
+    quorums: Sequence[str] = ()  # the methods of a node that test a set of servers
     facts: ModuleType | None = None  # those of node code that extends no class with facts

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.nodes.life_cycle import is_users
+from ...answers.phrases import join_names
 from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
@@ -29,7 +30,7 @@ from ..proving.proof_subject import ProofSubject
 from ..proving.refutation import Refuter
 from ..proving.stuck_report import IF_STEP_FAILS
 from ..proving.tally import STALL_S, STALL_SHARE
-from .majorities import assume_majorities
+from .majorities import assume_majorities, list_smaller_quorums
 
 if TYPE_CHECKING:
     from ...induction.replicated_log.history import History
@@ -40,6 +41,10 @@ HARMLESS = (
 )
 
 NO_BUG = "the rules do not prove it, and a short search has found no bug; `check` searches longer"
+NO_LEMMAS = (
+    "the base's lemmas about its sort of quorums are false here, since a minority passes {}; write "
+    "lemmas about your own quorums"
+)
 BRIEF = "a brief attempt does not prove it by the rules"
 
 
@@ -50,28 +55,37 @@ def run(subject: ProofSubject, _: Turn) -> Outcome:
     if start.machine is None:
         return NotApplicable("the protocol declares no machine")
     notice, subject.status.notice = subject.status.notice, None  # its advice is about lemmas
+    smaller: list[str] = []
     try:
         if (outcome := _attempt(subject)) is not None:
             return outcome
     except (Unsupported, SpecError, UnreadableError) as error:  # a later stage reports or avoids it
         reason = str(getattr(error, "message", error)).partition("\n")[0]
-        subject.local = LocalReport(
-            failure=(f"the rules could not be applied: {reason}",), is_quiet=True
-        )
+        lines = [f"the rules could not be applied: {reason}"]
+        if isinstance(error, UnreadableError) and subject.settings.thorough:
+            with suppress(*MISREADINGS):
+                smaller = list_smaller_quorums(start)
+        lines += [NO_LEMMAS.format(join_names(smaller))] if smaller else []
+        subject.local = LocalReport(failure=(*lines,), heading=len(lines), is_quiet=not smaller)
     if not subject.settings.thorough:
         return subject.conclude(subject.build_incomplete_result(BRIEF))
     subject.status.notice = notice
     with_lemmas = start.with_lemmas_of_base()
     is_last = start.machine.facts is not None or _has_feature_without_lemmas(with_lemmas)
     if subject.local and not subject.local.is_quiet and is_last:
-        refuter = subject.refuter
-        found = refuter.continue_swarm_search(Refuter.LAST_TURNS) or refuter.check_models_briefly()
-        if found:
-            return subject.refute(found)
-        return subject.conclude(subject.build_incomplete_result(NO_BUG))
+        return _end_with_search(subject)
     proof = select_goals(with_lemmas.proof, [*(start.proof.goals or ())])
     subject.begin_with(replace(with_lemmas, proof=proof, may_drop_lemmas=start.may_drop_lemmas))
-    return Open("a handler may break a rule of the machine")
+    return (
+        _end_with_search(subject) if smaller else Open("a handler may break a rule of the machine")
+    )
+
+
+def _end_with_search(subject: ProofSubject) -> Outcome:
+    refuter = subject.refuter
+    if found := refuter.continue_swarm_search(Refuter.LAST_TURNS) or refuter.check_models_briefly():
+        return subject.refute(found)
+    return subject.conclude(subject.build_incomplete_result(NO_BUG))
 
 
 def _has_feature_without_lemmas(start: StartingProof) -> bool:

@@ -17,8 +17,12 @@ from typing import Any
 
 from ....spec.lang.assumed_majorities import Majorities, assumed_majorities, has_majorities
 from ....spec.lang.errors import Unsupported
+from ....spec.lang.execute import Execution
 from ....spec.lang.model import sorts_of
+from ....spec.lang.mutable_values import thaw_fields
+from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.values import QuorumOf
+from ....spec.machine.language import list_subsets
 from ...backends.fol.signature import EncodingOptions
 from ...induction.argument.prover import ArgumentProver
 from ...induction.inference.overrides import Override, quorum_tests_of
@@ -68,6 +72,28 @@ def assume_majorities(subject: ProofSubject) -> StartingProof | None:
     if not (_has_only_majorities(start, sorts[0]) and counts_votes(subject)):
         return None
     return with_overrides(start, [_declare_majorities(sorts[0])])
+
+
+def list_smaller_quorums(start: StartingProof) -> list[str]:
+    """Return the user's tests of quorums that a minority passes, in a model whose sort of quorums
+    has the majorities. The base's lemmas are about that sort, and so are false."""
+    sorts = [x for x in sorts_of(start.proof.protocol) if issubclass(x, QuorumOf)]
+    if not (start.machine and start.proof.instances and len(sorts) == 1):
+        return []
+    if not _has_only_majorities(start, sorts[0]):
+        return []
+    execution, ids = Execution(start.proof.instances[0]), start.machine.ids
+    with execution.universe:
+        cluster: Any = thaw_fields(execution.thaw(next(iter(execution.initial()))))
+        minorities = [x for x in list_subsets(ids) if 2 * len(x) <= len(ids)]
+        nodes = [cluster.nodes[s] for s in ids]
+        return [
+            name
+            for name in start.machine.quorums
+            if is_users(getattr(type(nodes[0]), name))
+            if not hasattr(cluster, name)  # there, it corrects a guess of the theorem of logs
+            if any(getattr(node, name)(x) for node in nodes for x in minorities)
+        ]
 
 
 def _has_only_majorities(start: StartingProof, sort: type[QuorumOf[Any]]) -> bool:

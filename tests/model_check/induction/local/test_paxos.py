@@ -6,6 +6,7 @@ import pytest
 
 from ballotproof.model_check.induction.local.attempts import Attempts
 from ballotproof.model_check.runs.proving.local_report import describe_failure
+from ballotproof.model_check.runs.proving.refutation import Refuter
 from ballotproof.model_check.runs.stages import local_proof
 
 from ....affected import ROOT
@@ -172,6 +173,35 @@ def test_a_stopped_proof_names_its_stalled_goal(has_stalled, error, code, tmp_pa
     stuck = "stuck: the handler of Promise may break the rule proposals_are_safe"
     assert (status, stuck in said, "write the fact" in said) == (code, has_stalled, has_stalled)
     assert ("larger --time" in said) is (error is TimeoutError and not has_stalled)
+
+
+WEIGHTS = """
+from ballotproof.spec.nodes.paxos import *
+class Mine(Paxos):
+    def is_phase_1_quorum(self, nodes: frozenset[Id]) -> bool:
+        return 2 * sum({0} if n == Id.first() else 1 for n in nodes) > len(Id) + {0} - 1
+
+    def is_phase_2_quorum(self, nodes: frozenset[Id]) -> bool:
+        return self.is_phase_1_quorum(nodes)
+"""
+
+
+@pytest.mark.parametrize(("weight", "are_lemmas_tried"), [(3, False), (1, True)])
+def test_the_lemmas_of_the_base_are_not_tried_if_a_minority_is_a_quorum(
+    weight, are_lemmas_tried, tmp_path, monkeypatch
+):
+    """The rules cannot read a sum of weights. With equal ones, the quorums are the majorities."""
+
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 1)
+    monkeypatch.setattr("ballotproof.model_check.runs.stages.last_proof.run", interrupt)
+    text = WEIGHTS.format(weight).replace("sum(1 if", "sum(len({n}) if")
+    (tmp_path / f"weights_{weight}.py").write_text(text, "utf-8")
+    code, said = run_here(["prove", f"weights_{weight}.py", "--jobs=1"], tmp_path)
+    expected = (130, False) if are_lemmas_tried else (14, True)
+    assert (code, "since a minority passes" in " ".join(said.split())) == expected, said
 
 
 def write_example(folder, old="", new=""):
