@@ -178,7 +178,10 @@ def test_conjuncts_are_true_where_the_protocol_can_get(model: Model) -> None:
 @pytest.mark.parametrize(  # the tests of the cores prove them, which includes this
     "found", [x for x in PROOFS if not x.id.startswith("impl.")]
 )
-def test_ghosts_change_nothing(found: FoundProof) -> None:
+def test_ghosts_change_nothing(found: FoundProof, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Both classes are translated afresh, as in a command. The cache of `typing` can give an
+    earlier test's translation the members of a union in another order."""
+    monkeypatch.setattr("ballotproof.model_check.frontend.read._read", {})
     conditions = generate_obligations(found.proof)
     assert set(conditions.goals) <= {p.name for p in (*conditions.invariants, *conditions.steps)}
     assert len(conditions.obligations) > len(conditions.invariants) * len(conditions.spec.actions)
