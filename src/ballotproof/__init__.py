@@ -86,7 +86,7 @@ if TYPE_CHECKING:
     from .spec.lang.linearization import LinearizationPoints as LinearizationPoints
     from .spec.lang.node import Node
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 
 # In a source tree without symbolic links, the four subpackages are found at the top of the tree.
 if not os.path.isdir(os.path.join(__path__[0], "model_check")):
