@@ -10,7 +10,7 @@ from pathlib import Path
 from types import CodeType
 
 from ....spec.lang.errors import shown_path
-from ..cause import find_cause_in_run
+from ..cause import find_cause_in_run, find_first_harm
 from ..handler_replay import trace_step
 from ..node_run import NodeRun
 from .trace_data import TraceData, format_file
@@ -20,9 +20,8 @@ __all__ = ["add_node_run"]
 
 def add_node_run(story: TraceData, run: NodeRun) -> None:
     """A step whose handler cannot run again keeps the text of that handler."""
-    cause = find_cause_in_run(run)
-    if cause is not None and cause.step is not None:
-        story["cause"] = {"step": cause.step, "text": cause.describe()}
+    if (cause := find_cause_in_run(run)) and (harm := find_first_harm(run, cause)).step:
+        story["cause"] = {"step": harm.step, "text": harm.describe()}
     for number, moment in enumerate(story["moments"][1:], start=1):
         moment["caption"] = run.summarise_step(number)
         step, me = run.behaviour.steps[number - 1], run.node_of(number)

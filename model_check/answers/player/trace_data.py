@@ -158,7 +158,8 @@ def build_trace_data(
     end = [behaviour.for_ever()] if behaviour.loop is not None else []
     if claim is not None:
         violated, *_ = Counterexample(claim, behaviour).describe_violated_property_lines()
-        end = [violated, *filter(None, [claim.doc]), *claim.because, *end]
+        said = [f"The property says: {claim.doc}"] if claim.doc else []
+        end = [violated, *said, *claim.because, *end]
     return {
         "title": title,
         "nodes": node_labels(nodes),
