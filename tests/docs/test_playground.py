@@ -164,6 +164,7 @@ def test_a_reader_finds_the_double_vote_and_repairs_it(tab, site):
     says(tab, "no bug found so far")
     expect(tab.locator(".account")).to_contain_text("every run of the model “3 servers, 1 term”")
     expect(tab.locator(".account")).to_contain_text("ballotproof check raft_double_vote.py")
+    expect(tab.locator(".account li code").first).to_contain_text("elections, 3 servers")
     expect(tab.locator(".result")).to_contain_text(re.compile(r"cross-checked.* plain Python"))
     assert not too_wide(tab)
 

@@ -58,6 +58,14 @@ def test_the_edit_that_a_page_asks_for_is_refuted(page):
 
 
 @pytest.mark.slow
+def test_the_player_opens_figure_8_at_the_early_commit():
+    ((file, button, text),) = EDITOR.findall(TEXTS["production_1_nodes"])
+    trace = check(make_edit(text, button), file)["trace"]
+    assert (trace["cause"]["step"], len(trace["moments"]) - 1) == (19, 27)
+    assert trace["end"][1].startswith("The property says: No two servers")
+
+
+@pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("page", WITH_BUTTON)
 def test_a_lesson_starts_without_its_bug(page):
@@ -69,6 +77,14 @@ def test_a_lesson_starts_without_its_bug(page):
 def test_the_bug_of_the_thesis_is_found_by_its_known_run():
     text = saved_files(DOCS / "how_to" / "variant.md")["thesis.py"]
     answer = check(text, effort=0.001)
+    assert answer["headline"].startswith(f"{SAFETY} violated"), answer["report"]
+
+
+@pytest.mark.slow
+def test_a_configuration_at_each_election_is_found_by_its_known_run():
+    ((_, _, text),) = EDITOR.findall(TEXTS["production_4_members"])
+    edit = "self.is_joint() and self.may_leave_joint() => True"
+    answer = check(make_edit(text, edit), effort=0.001)
     assert answer["headline"].startswith(f"{SAFETY} violated"), answer["report"]
 
 

@@ -41,6 +41,13 @@ KNOWN_RUNS = (
         ("max_term=5",),
         "aSbScScTb4c5cR.12bTa8b9bR.5aTb12bT.1c14b15cT.1a17c18a19c20a21a19.1c23",
     ),
+    KnownRun(  # every new leader appends a configuration, without waiting for a commit
+        "JointConsensus",
+        "2-servers-2-entries",
+        ("Id=3",),
+        ("max_term=4", "max_log=3"),
+        "aSbScSaTc4a5c6.1a7b6bTaR.4a10aT.1c13a14cTb16c17a18.1c19",
+    ),
     KnownRun(  # broken.features.read_index_too_early
         "ReadIndex",
         "2-servers-2-calls",

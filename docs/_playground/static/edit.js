@@ -45,10 +45,13 @@ const preformatted = (text) => element("pre", { tabIndex: 0 }, text);
 const folded = (title, text, open = false) =>
   element("details", { open }, element("summary", {}, title), preformatted(text));
 
+/** @param {string} text */
+const withCode = (text) => text.split("`").map((part, i) => (i % 2 ? element("code", {}, part) : part));
+
 /** @param {string} title @param {Part[]} parts */
 const listOfParts = (title, parts) => parts.length === 0 ? [] : [
   element("p", {}, title),
-  element("ul", {}, ...parts.map(([stage, name]) => element("li", {}, WORDS.parts[stage]?.(name) ?? name))),
+  element("ul", {}, ...parts.map(([stage, name]) => element("li", {}, ...withCode(WORDS.parts[stage]?.(name) ?? name)))),
 ];
 
 /** @type {Edit | undefined} All editors of a page share one worker, so one check runs at a time. */
