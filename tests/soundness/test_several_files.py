@@ -183,3 +183,47 @@ def test_an_import_may_give_an_object_that_is_no_module(monkeypatch: pytest.Monk
     monkeypatch.setitem(sys.modules, "stand_in", [])
     write({"base.py": counter("import stand_in\nMOST = 2")})
     assert afresh("check", "base.py")[0] == 0
+
+
+UP_TO = """
+from ballotproof import *
+class Node(Sort): pass
+class Base(Protocol):
+    up: Map[Node, bool]
+    def init(self) -> None:
+        self.up = fill(Node, False)
+    def limit(self) -> int:
+        return 2
+    @action
+    def start(self, n: Node) -> None:
+        require(sum(1 for x in Node if self.up[x]) < self.limit())
+        self.up[n] = True
+    @invariant
+    def few(self) -> bool:
+        return sum(1 for n in Node if self.up[n]) <= 2
+MODELS = [Model(name="three", protocol=Base, sizes={Node: 3})]
+"""
+WITH_A_CONSTANT = """
+from base import *
+class More(Base):
+    most = Const[int]()
+    def limit(self) -> int:
+        return self.most
+def small(most: int) -> Model:
+    return Model(name="small", protocol=More, sizes={Node: 2}, constants={"most": most})
+MODELS = [small(2)]
+"""
+
+
+@pytest.mark.parametrize("command", ["check", "ci"])
+@pytest.mark.parametrize(
+    "model",
+    ["small(3)", "Model(name='small', protocol=More, sizes={Node: 2}, constants={'most': 3})"],
+    ids=["from a helper", "written"],
+)
+def test_a_model_is_not_taken_for_its_namesake_in_another_file(command: str, model: str) -> None:
+    """Only the inherited model of three nodes shows the bug of b.py."""
+    write({"base.py": UP_TO, "a.py": WITH_A_CONSTANT})
+    write({"b.py": f"from a import *\nMODELS = [{model}]"})
+    code, output = afresh(command, "a.py", "b.py", "-j1")
+    assert (code, "few violated in 3 steps" in output) == (12, True), output

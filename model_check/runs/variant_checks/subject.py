@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import cached_property
+from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING
 
@@ -138,6 +139,7 @@ class Subject(WrittenModels):
     def modules(self) -> list[ModuleType]:
         """The user's files whose ``MODELS`` have the first model, and then that of its class."""
         first = self._given[0].model
+        named = Path(self._given[0].module.partition("::")[0]).resolve()
 
         def lists_model(module: ModuleType) -> bool:
             listed = vars(module).get("MODELS")
@@ -146,9 +148,18 @@ class Subject(WrittenModels):
                 for x in listed
             )
 
+        def distance(module: ModuleType) -> tuple[bool, bool, bool]:
+            """Another file may list a model of that name, and the options have copied this one."""
+            models = [x for x in module.MODELS if isinstance(x, Model)]
+            return (
+                Path(vars(module).get("__file__") or "").resolve() != named,
+                all(x is not first for x in models),
+                all(x.span != first.span for x in models),
+            )
+
         loaded = [x for name, x in [*sys.modules.items()] if not name.startswith(f"{SPEC}.")]
         listing = [x for x in loaded if type(x) is ModuleType and lists_model(x)]
-        listing.sort(key=lambda x: not any(y is first for y in x.MODELS))
+        listing.sort(key=distance)
         return [*listing[:1], *filter(None, [sys.modules.get(first.protocol.__module__)])]
 
     @cached_property
