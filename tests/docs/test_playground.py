@@ -323,6 +323,18 @@ def test_an_editor_keeps_its_text(tab, site, page):
     has_text(tab, "# my own")
 
 
+def test_each_text_that_reset_replaces_can_be_restored(tab, site):
+    tab.goto(f"{site}/tutorial/break_raft.html")
+    for text in ("# first", "# second"):
+        append(tab, text)
+        press(tab, "Reset")
+        expect(tab.locator(".cm-content")).not_to_contain_text(text)
+    tab.reload()
+    for text in ("# second", "# first", "# second"):
+        press(tab, "Restore my text")
+        has_text(tab, text)
+
+
 def test_each_example_has_its_own_draft(tab, site):
     tab.goto(f"{site}/playground.html")
     append(tab, "  # first")

@@ -81,7 +81,7 @@ export class Edit extends HTMLElement {
   bar = element("div", { className: "controls" }, this.checkButton, this.editButton);
   /** Whether the text is being replaced by this script, and not by the reader. */
   isReplacing = false;
-  restoreButton = button(WORDS.restore, () => this.replaceText(readDraft(this.replacedKey) ?? this.text));
+  restoreButton = button(WORDS.restore, () => this.replaceText(this.replaced[0] ?? this.text, true));
   /** The page without its language, and which of its editors this is. */
   place = location.pathname.slice(new URL("../..", import.meta.url).pathname.length).replace(/(^|\/)$/, "$1index").replace(/\.html$/, "")
     + `#${[...document.querySelectorAll(this.localName)].indexOf(this)}`;
@@ -132,16 +132,21 @@ export class Edit extends HTMLElement {
     return this.place;
   }
 
-  /** Where the reader's text is kept when a button replaces it. */
-  get replacedKey() {
-    return `replaced/${this.draftKey}`;
+  /** The reader's texts that a button has replaced, the latest first. @returns {string[]} */
+  get replaced() {
+    return JSON.parse(readDraft(`earlier/${this.draftKey}`) ?? "[]");
+  }
+
+  set replaced(texts) {
+    writeDraft(`earlier/${this.draftKey}`, texts.length ? JSON.stringify(texts) : null);
+    this.restoreButton.hidden = !texts.length;
   }
 
   /** Show the text that the reader has left here, or else that of `source`. */
   showDraft() {
     const draft = readDraft(this.draftKey);
     this.setText(draft ?? this.source.text);
-    this.restoreButton.hidden = readDraft(this.replacedKey) === null;
+    this.restoreButton.hidden = !this.replaced.length;
     this.say(draft === null ? WORDS.invitation : WORDS.restored);
     this.markOutdated();
     if (draft !== null) this.openEditor();
@@ -151,14 +156,15 @@ export class Edit extends HTMLElement {
     writeDraft(this.draftKey, this.text === this.source.text ? null : this.text);
   }
 
-  /** Put in a text, and let the reader get back the one that it replaces. @param {string} text */
-  async replaceText(text) {
+  /** Put in a text, and let the reader get back the one that it replaces. Restoring again and again
+   * goes round all of them. @param {string} text */
+  async replaceText(text, isRestoring = false) {
     await this.openEditor();
     if (!this.editor) return;
     this.abandonCheck();
     const isOwn = ![text, this.source.text, this.source.broken].includes(this.text);
-    if (isOwn || text === readDraft(this.replacedKey)) writeDraft(this.replacedKey, isOwn ? this.text : null);
-    this.restoreButton.hidden = readDraft(this.replacedKey) === null;
+    const own = isOwn ? [this.text] : [], others = this.replaced.filter((x) => x !== text && x !== this.text);
+    this.replaced = isRestoring ? [...others, ...own] : [...own, ...others];
     this.setText(text);
     this.saveDraft();
     this.showResult();
