@@ -15,6 +15,7 @@ from types import ModuleType
 from typing import TypedDict
 
 from ballotproof.model_check.discovery.discover import FoundModel, find_models, shipped_models
+from ballotproof.spec.lang.model import Model, NoFailure
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "_playground" / "python"))
 
@@ -64,7 +65,9 @@ def make_edit(text: str, edit: str) -> str:
     return text.replace(old, new) if new else re.sub(rf"\s*{re.escape(old)}", "", text)
 
 
-def build_source(found: FoundModel, rules: Sequence[str] = ()) -> Source:
+def build_source(
+    found: FoundModel, rules: Sequence[str] = (), *, is_exercise: bool = False
+) -> Source:
     """Copy the module of a model. The methods ``rules`` are editable; without any, all of it is.
 
     **Errors** ValueError for a rule that cannot be edited there.
@@ -72,14 +75,15 @@ def build_source(found: FoundModel, rules: Sequence[str] = ()) -> Source:
     name = found.module.partition("::")[0]
     module = sys.modules[f"ballotproof.{name if name.startswith('examples.') else f'spec.{name}'}"]
     models = label_models(module.MODELS if hasattr(module, "MODELS") else [found.model])
-    source = whole_file(f"{name.rpartition('.')[2]}.py", _read_with_absolute_imports(module))
+    text = _adapt_models(_read_with_absolute_imports(module), found.model, models, is_exercise)
+    source = whole_file(f"{name.rpartition('.')[2]}.py", text)
     source["model"] = next((label for label, model in models.items() if model is found.model), "")
     source["models"] = list(models)
     if rules:
         if found.model.protocol.__module__ != module.__name__:
             raise ValueError(f"{name} does not define the protocol of {found.identity}")
         source["before"], source["text"], source["after"] = _split_at_rules(
-            module, found.model.protocol, rules
+            text, module, found.model.protocol, rules
         )
         source["indent"] = INDENT
     return source
@@ -143,15 +147,37 @@ def _read_with_absolute_imports(module: ModuleType) -> str:
     return re.sub(r"(?m)^from (\.[\w.]*) import", make_absolute, inspect.getsource(module))
 
 
+def _adapt_models(text: str, chosen: Model, models: dict[str, Model], is_exercise: bool) -> str:
+    """Delete the results that an edit outdates, so that the terminal judges a download as the page
+    does: the counts of states, and the violations of a protocol that the reader is to repair.
+    An exercise is about one model, so the others of its protocol go."""
+    own = [x for x in models.values() if x.protocol is chosen.protocol]
+    is_bug = ".broken." in chosen.protocol.__module__
+    is_repaired = is_exercise or is_bug or not any(isinstance(x.expect, NoFailure) for x in own)
+    for call in ast.walk(ast.parse(whole := text)):
+        if not (isinstance(call, ast.Call) and ast.unparse(call.func) == "Model"):
+            continue
+        said = {x.arg: ast.unparse(x.value) for x in call.keywords}
+        is_own = said.get("protocol") == chosen.protocol.__name__
+        old = ast.get_source_segment(whole, call) or ""
+        if is_exercise and is_own and said.get("name") != repr(chosen.name):
+            text = re.sub(rf"\s*{re.escape(old)},?", "", text)
+        elif said.get("expect", "").startswith("Holds(") or (is_own and is_repaired):
+            for expect in (x for x in call.keywords if x.arg == "expect"):
+                written = re.escape(ast.get_source_segment(whole, expect) or "")
+                text = text.replace(old, re.sub(rf",\s*{written}", "", old))
+    return text
+
+
 def _split_at_rules(
-    module: ModuleType, protocol: type, rules: Sequence[str]
+    text: str, module: ModuleType, protocol: type, rules: Sequence[str]
 ) -> tuple[str, str, str]:
     """Return the text before the rules, the rules, and the text after them.
 
     The rules are gathered where the class defines the first of them. An inherited rule is copied
     into the class as an override, and the names of its own module are imported for it.
     """
-    lines = _read_with_absolute_imports(module).splitlines(keepends=True)
+    lines = text.splitlines(keepends=True)
     tree = ast.parse("".join(lines))
     (cls,) = (x for x in tree.body if isinstance(x, ast.ClassDef) and x.name == protocol.__name__)
     own = {x.name: x for x in cls.body if isinstance(x, ast.FunctionDef) and x.name in rules}

@@ -92,7 +92,7 @@ class Edit(SphinxDirective):
     ``:also:`` names further models of its module, for the mistakes that the first cannot show.
     ``:goal:`` makes it an exercise: ``holds`` or ``violates``, then optionally names of properties.
     An answer may change only the rules, or what ``:change:`` names, and must contain the regular
-    expression ``:needs:``.
+    expression ``:needs:``. ``:exam:`` names a further test in _playground/python/exams.py.
     tests/docs/test_quotes.py keeps the content equal to the source, unless ``:blank:`` says that
     the page gives another text to start from.
     """
@@ -104,6 +104,7 @@ class Edit(SphinxDirective):
         "also": directives.unchanged_required,
         "change": directives.unchanged_required,
         "needs": directives.unchanged_required,
+        "exam": directives.unchanged_required,
         "goal": directives.unchanged_required,
         "blank": directives.flag,
     }
@@ -129,7 +130,7 @@ def configure_editor(
     **Errors** ValueError.
     """
     rules = split_names(given.get("rule"))
-    source = build_source(found, rules)
+    source = build_source(found, rules, is_exercise="goal" in given)
     if "blank" in given:
         source["text"] = content.strip("\n")
     also = [
@@ -146,6 +147,7 @@ def configure_editor(
             given=source["before"] + text + source["after"],
             change=split_names(given.get("change")) or rules,
             needs=given.get("needs", ""),
+            exam=given.get("exam", ""),
         )
     return source, options
 

@@ -60,6 +60,23 @@ WRONG_ANSWERS = [
     ("9_proof", ("True", ONE_KEY.replace("<=", "=="))),
 ]
 
+# The model of the exercise holds for each of these, and only its exam does not.
+LAZY_ANSWERS = [
+    ("first_check", "handOver", [("+ 2", "+ 10"), ("+ 3", "+ 11")]),
+    (
+        "first_check",
+        "handOver",
+        [("+ 3", "+ 2"), ("self.now >= self.free_at", "self.free_at == 0")],
+    ),
+    ("8_your_own", "goodKeys", [("(m)\n", "(m)\n    require(self.number[m.dest] == 0)\n")]),
+    ("9_proof", "moreOffices", [("True", ONE_KEY.replace("<= 1", "not in (2, 3)"))]),
+    (
+        "from_tla",
+        "splitVote",
+        [("self.v", "require(all(x == c for t in Server for x in self.votes[t]))\n    self.v")],
+    ),
+]
+
 BUGS = [
     ("2_voting", "cast", "require(joined is None or b >= joined)", ""),
     ("2_voting", "cast", "require(all(w.value", "require(True or all(w.value"),
@@ -111,6 +128,27 @@ def test_an_exercise_starts_unsolved_and_its_answer_solves_it(lesson):
 def test_a_wrong_answer_does_not_solve_an_exercise(lesson, replacement):
     (editor,) = exercises(lesson)
     assert not check(*editor, replacement)["mark"]["is_solved"]
+
+
+@pytest.mark.parametrize(("lesson", "exam", "answer"), LAZY_ANSWERS)
+def test_an_answer_that_only_the_small_model_accepts_fails_its_exam(lesson, exam, answer):
+    mark = check(*exercises(lesson)[0], *answer)["mark"]
+    assert (mark["is_solved"], mark["kind"]) == (False, exam)
+
+
+@pytest.mark.parametrize("until", ["2 + self.now", "self.free_at - 1", "self.free_at"])
+def test_a_right_answer_may_have_any_form(until):
+    assert check(*exercises("first_check")[0], ("self.now + 3", until))["mark"]["is_solved"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lesson", ANSWERS)
+def test_the_command_of_the_page_accepts_the_download_of_a_right_answer(lesson, tmp_path):
+    edit = replacing(*ANSWERS[lesson][0])
+    source, answer = check_block(*exercises(lesson)[0], edit)
+    download(source, edit(source["text"]), tmp_path / source["file"])
+    code, said = run_here([*answer["command"].split()[1:], "--jobs", "1"], tmp_path)
+    assert code == 0, said
 
 
 @pytest.mark.parametrize(("lesson", "rule", "old", "new"), BUGS)
@@ -209,11 +247,13 @@ def test_a_changed_guard_is_never_green_and_is_refuted_if_the_terminal_refutes_i
         assert not is_refuted_in_terminal(source, text, tmp_path)
 
 
+def download(source, text, file):
+    indented = textwrap.indent(text, " " * source["indent"])
+    file.write_text(source["before"] + indented + source["after"], encoding="utf-8")
+
+
 def is_refuted_in_terminal(source, text, folder):
-    """The expected results are those before the edit. Only a repaired bug misses its own."""
-    file = source["before"] + textwrap.indent(text, " " * source["indent"]) + source["after"]
-    file = re.sub(r"expect=Holds\([^)]*\)", "expect=None", file)
-    (folder / "edited.py").write_text(file, encoding="utf-8")
+    download(source, text, folder / "edited.py")
     code, said = run_here(["check", "edited.py", "--no-grow", "--jobs", "1"], folder)
     assert code in (0, 1, 12, 14, 15, 20), said
     return code == 12

@@ -50,7 +50,7 @@ def check_edit(target, rules, old="", new="", **options):
 
 
 def exercise(goal, *change):
-    return {"goal": goal, "given": SEAT, "change": change, "needs": ""}
+    return {"goal": goal, "given": SEAT, "change": change, "needs": "", "exam": ""}
 
 
 @pytest.mark.parametrize(

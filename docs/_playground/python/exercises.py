@@ -16,13 +16,15 @@ class Exercise(TypedDict):
     and then any names of properties.
 
     A smaller model or a weaker property would reach it too. So an answer may ``change`` only the
-    definitions of these names, and must contain the regular expression ``needs``.
+    definitions of these names, and must contain the regular expression ``needs``. If there is an
+    ``exam``, the answer must also pass that text of :mod:`exams`.
     """
 
     goal: str
     given: str
     change: list[str]
     needs: str
+    exam: str
 
 
 class Mark(TypedDict):

@@ -17,6 +17,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Literal, TypedDict
 
+from exams import EXAMS
 from exercises import Exercise, Mark, mark_answer
 from page_plan import KNOWN, LEFT_OUT, run_page_plan
 from printed_steps import NoSuchStep, taken
@@ -178,6 +179,10 @@ def check_source(
             answer |= _describe_error(error, path)
             if isinstance(error, InternalError):
                 answer["headline"] = "This is a bug in ballotproof, not in your code."
+    exam = exercise["exam"] if exercise and "mark" in answer and answer["mark"]["is_solved"] else ""
+    status = exam and check_source(source + EXAMS[exam], file, "exam")["status"]
+    if status not in ("", "holds", "passed"):
+        answer["mark"] = {"is_solved": False, "kind": exam, "names": []}
     _shorten_paths(answer)
     answer["printed"] = printed.getvalue()[:MAX_PRINTED]
     return answer

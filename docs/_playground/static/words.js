@@ -68,6 +68,10 @@ const ENGLISH = {
     cutOff: () => "It holds, but only the initial states were explored.",
     changed: (names) => `The goal can be reached without your change to ${names}. Undo that.`,
     other: () => "This is not the change that the exercise asks for.",
+    handOver: () => "It holds, but the lock never passes to the other client before the search ends.",
+    goodKeys: () => "It holds, but your rule also rejects a good key that comes back to an office.",
+    splitVote: () => "It holds, but your servers cannot vote for different candidates. Each knows only its own vote.",
+    moreOffices: () => "It holds for three offices, but not for five. A lemma must work for every size.",
   },
 };
 
@@ -140,6 +144,10 @@ const CHINESE = {
     cutOff: () => "性质成立，但只探索了初始状态。",
     changed: (names) => `不改动 ${names} 也能达到目标。请撤销这处改动。`,
     other: () => "这不是本练习所要求的改动。",
+    handOver: () => "性质成立，但在搜索结束之前，锁从未交给另一个客户端。",
+    goodKeys: () => "性质成立，但你的规则也会拒绝回到售票处的有效钥匙。",
+    splitVote: () => "性质成立，但你的服务器无法投票给不同的候选人。每台服务器只知道自己的投票。",
+    moreOffices: () => "对三个售票处成立，但对五个不成立。引理必须适用于任何规模。",
   },
 };
 
